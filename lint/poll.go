@@ -185,7 +185,7 @@ func fullBatchAbovePollInterval(v *view) {
 	}
 	for _, s := range v.setups(maxPollRecords, maxPollInterval) {
 		c, each, batch := s.plan.Config, remedy.Mean(s.plan.PerRecord), rare(s.plan.Processing)
-		if s.batchSize() == 1 || each == 0 || batch >= c.MaxPollInterval {
+		if v.batchSize(s) == 1 || each == 0 || batch >= c.MaxPollInterval {
 			continue
 		}
 		fits := int64((c.MaxPollInterval - batch - 1) / each)
@@ -377,7 +377,7 @@ func handlerLongerThanSession(v *view) {
 	for _, s := range v.setups(sessionTimeout, handlerHeartbeat) {
 		if profileOf(s.plan).HandlerSilent {
 			what, d := v.oneRecord(s)
-			if s.batchSize() > 1 {
+			if v.batchSize(s) > 1 {
 				what, d = v.fullBatch(s)
 			}
 			v.silentHandler(s, s.at(sessionTimeout), what, d, true)
@@ -411,6 +411,9 @@ func (v *view) silentHandler(s setup, path, what string, d random.Distribution, 
 	fix := v.longerSession(s.plan, s.advise(answer.ShortenBatches)+"; or raise the session timeout", s.to+sessionTimeout, enough)
 	if c.RebalanceTimeout > 0 && need+c.HeartbeatInterval >= c.RebalanceTimeout { // any rebalance would still evict the member
 		fix = cure{instead: s.advise(answer.ShortenBatches) + "; or raise both the session timeout and " + rebalanceTimeout}
+	}
+	if what == aFullBatch && s.advise(answer.FewerRecords) != "" && v.smallerBatchFits(s, c.SessionTimeout-c.HeartbeatInterval) {
+		fix = s.fewerRecords(v.Scenario, s.advise(answer.FewerRecords))
 	}
 	v.report(path, v.unlessOverlapped(fix, harmless),
 		"%s, and %s sends no heartbeats until its handler returns. The member is evicted after %s (%s), and its records are redelivered",

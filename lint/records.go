@@ -28,12 +28,12 @@ func (v *view) oneRecord(s setup) (keys string, d random.Distribution) {
 }
 
 // batchSize returns how many records the application can process before the client regains control.
-func (s *setup) batchSize() int {
+func (v *view) batchSize(s setup) int {
 	p := profileOf(s.plan)
 	if !p.Has(maxPollRecords) || p.Framework == consumers.Streams || p.Handler && !s.plan.Config.EachBatch {
 		return 1
 	}
-	return max(1, s.plan.Config.MaxPollRecords)
+	return max(1, remedy.RecordsPerPoll(v.Scenario, s.running()))
 }
 
 const aFullBatch = "a full batch"
@@ -41,7 +41,7 @@ const aFullBatch = "a full batch"
 // fullBatch is oneRecord for a batch of the maximum size.
 func (v *view) fullBatch(s setup) (what string, d random.Distribution) {
 	what, d = v.oneRecord(s)
-	records := time.Duration(min(float64(s.batchSize())*float64(remedy.Mean(s.plan.PerRecord)), float64(longestBatch)))
+	records := time.Duration(min(float64(v.batchSize(s))*float64(remedy.Mean(s.plan.PerRecord)), float64(longestBatch)))
 	if full := rare(s.plan.Processing) + records; v.HasRecords() && full > rare(d) {
 		return aFullBatch, random.Constant(full)
 	}
@@ -99,7 +99,7 @@ func (v *view) backlogLongerThanSession(s setup) {
 func (v *view) backlogBatch(s setup, idle time.Duration) time.Duration {
 	records := v.producedIn(s.plan, idle) / float64(max(1, s.fleet.Count))
 	if unlimited := s.plan.Config.MaxPollRecords == 0 && profileOf(s.plan).Has(maxPollRecords); !unlimited {
-		records = min(records, float64(s.batchSize()))
+		records = min(records, float64(v.batchSize(s)))
 	}
 	return time.Duration(min(records*float64(remedy.Mean(s.plan.PerRecord)), float64(longestBatch)))
 }

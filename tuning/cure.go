@@ -328,7 +328,7 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 	_, allowed := s.sessionBounds()
 	records, usual := 0, answer.DefaultSession
 	for _, f := range fleets {
-		records, allowed = max(records, f.Plan.Config.MaxPollRecords), remedy.AcceptedSession(f, allowed)
+		records, allowed = max(records, remedy.RecordsPerPoll(of, f)), remedy.AcceptedSession(f, allowed)
 		session, poll = min(session, f.Plan.Config.SessionTimeout), min(poll, f.Plan.RebalanceTimeout())
 		usual = min(usual, answer.UsualSession(f.Plan.Client, f.Plan.Config.RequestTimeout))
 		if remedy.Profile(f).HandlerSilent || remedy.CanExpireInBatch(of, f) {

@@ -145,7 +145,7 @@ func (s *Search) defaultParams() []Param {
 		if remedy.TakesBatches(f) && base.HasRecords() {
 			records.Paths = append(records.Paths, remedy.Path(f, records.Key))
 			if fit := float64(x.Poll.Tolerates) / float64(answer.WithMargin(x.Repeated)+1); fit < 1 {
-				batchSizes = append(batchSizes, fewerRecords(max(2, int(fit*float64(f.Plan.Config.MaxPollRecords))))[0])
+				batchSizes = append(batchSizes, fewerRecords(max(2, int(fit*float64(remedy.RecordsPerPoll(base, f)))))[0])
 			}
 		}
 		if remedy.Profile(f).OnJava() {

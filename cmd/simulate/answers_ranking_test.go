@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -49,4 +51,27 @@ autoscaler = { min = 2, max = 10, lag = 200, stabilization = "1m" }`, "")
 	for _, args := range [][]string{{"analyze", "server.log"}, {"reproduce", "server.log", "-o", "incident.toml"}} {
 		wantAll(t, flatOutput(args...), "A rebalance waited", "scale less often or raise its minimum")
 	}
+}
+
+// The backlog sizes the batches of aiokafka, which has no limit by default.
+func TestAllCommandsLimitAnUnlimitedBatch(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for backlog, evicts := range map[int]bool{60: false, 6000: true} {
+		saveApp(t, fmt.Sprintf("duration = \"10m\"\ntopic = [{ name = \"t\", partitions = 6, rate = \"20/s\", backlog = %d }]", backlog),
+			fleetOf("aiokafka", 3, "0s", false)+"\nper-record = \"50ms\"\nconfig.auto.offset.reset = \"earliest\"", "")
+
+		for _, command := range testenv.Scale([]string{"run", "lint"}, []string{"run", "lint", "tune"}) {
+			screen := flatOutput(command, "app.toml")
+			if advised := strings.Contains(screen, "records=50"); advised != evicts || strings.Contains(screen, "Unsafe") {
+				t.Errorf("%s with a backlog of %d:\n%s", command, backlog, screen)
+			}
+		}
+	}
+}
+
+func TestAlternativesReadAsSuch(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(15), fleetOf("streams", 4, "jvm", false)+"\nconfig.restore-time = \"60s\"", rolloutOf("statefulset"))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Or make this client leave the group")
 }

@@ -74,7 +74,7 @@ var (
 	AwaitJoin       = define("await-join", "Give poll() a timeout_ms that outlasts a rebalance, and do no work after an empty poll", "")
 	CloseOnExit     = define("close-on-exit", "$close on SIGTERM, within the grace period",
 		"This cannot help after an OOM kill")
-	LeaveOnClose   = define("leave-on-close", "This client does not leave the group when it closes. Make it leave", "")
+	LeaveOnClose   = define("leave-on-close", "Make this client leave the group when it closes", "")
 	RestartSooner  = define("restart-sooner", "Restart static members well within $session", "")
 	SecondConsumer = define("second-consumer", "Run a second consumer, so that one can take over", "")
 	KeepRunning    = define("keep-running", "Unless that stop was intended, keep one consumer running, or start them again sooner", "")

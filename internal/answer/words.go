@@ -16,7 +16,7 @@ func (f Fix) clause() string { return strings.ToLower(f.Change[:1]) + f.Change[1
 func Sentences(fixes ...Fix) string {
 	var sentences []string
 	for i, f := range fixes {
-		if f.ID == Dynamic && i > 0 && ExcludesDynamic(fixes[i-1].ID) {
+		if i > 0 && isAlternative(f.ID, fixes[i-1].ID) {
 			f.Change = "Or " + f.clause()
 		}
 		if sentences = append(sentences, f.Change+"."); f.Cost != "" {
@@ -24,6 +24,11 @@ func Sentences(fixes ...Fix) string {
 		}
 	}
 	return strings.Join(sentences, " ")
+}
+
+// isAlternative reports whether a fix undoes the one before it.
+func isAlternative(fix, before FixID) bool {
+	return fix == Dynamic && ExcludesDynamic(before) || fix == LeaveOnClose && before == Static || fix == Static && before == LeaveOnClose
 }
 
 // ExcludesDynamic reports whether a fix keeps the instance IDs, so that dynamic membership is an alternative to it.

@@ -52,7 +52,9 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 			if c.Best >= 0 && c.Caveat == "" {
 				crashes := h.Fault == incident.FaultCrash || h.Fault == incident.FaultRestart && firstDetail(r) == faultdetail.Loop
 				mayBeKilled := crashes || r.Fixes[c.Best].ID == string(answer.CloseOnExit)
-				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), mayBeKilled || firstDetail(r) == incident.DetailRetired
+				keepsDowntime := 4*r.Fixes[c.Best].Outcomes[n].Downtime > 3*r.Current[n].Downtime
+				c.Premise = premise(r, r.Fixes[c.Best], h.Fault)
+				c.Softens = mayBeKilled || keepsDowntime || firstDetail(r) == incident.DetailRetired
 			}
 		}
 		all = append(all, c)

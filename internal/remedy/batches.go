@@ -41,7 +41,7 @@ func BatchSize(s *scenario.Scenario, f *scenario.Fleet) int { return batchSizeFo
 
 // HasLongBatches reports whether a rebalance can get stuck on a full batch that fewer records would shorten.
 func HasLongBatches(s *scenario.Scenario, f *scenario.Fleet) bool {
-	return f.Plan.Config.MaxPollRecords > 1 && answer.WithMargin(FullBatch(s, f)) > max(s.StuckAfter, batchWithMargin(s, f, 1))
+	return RecordsPerPoll(s, f) > 1 && answer.WithMargin(FullBatch(s, f)) > max(s.StuckAfter, batchWithMargin(s, f, 1))
 }
 
 // batchSizeFor returns the largest round batch that fits the fleet's limits with the margin. Each poll has a fixed cost, so two

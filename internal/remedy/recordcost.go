@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/harm"
 	"simulate/internal/kafka"
 	"simulate/sim/scenario"
 )
@@ -35,6 +36,24 @@ func ownCost(f *scenario.Fleet) time.Duration {
 func TakesBatches(f *scenario.Fleet) bool {
 	p := Profile(f)
 	return p.Has(RecordsKey) && (!p.Handler || f.Plan.Config.EachBatch)
+}
+
+// RecordsPerPoll returns the size of a full batch. Without a limit, that is a member's share of the backlog that the group reads.
+func RecordsPerPoll(s *scenario.Scenario, f *scenario.Fleet) int {
+	if limit := f.Plan.Config.MaxPollRecords; limit > 0 || !TakesBatches(f) {
+		return limit
+	}
+	_, skipped := Traffic(s, f.Plan.Group)
+	backlog, partitions, members := -skipped, 0, 0
+	for _, t := range s.Topics {
+		if harm.Subscribes(f.Plan.Topics, f.Plan.Pattern, t.Name) {
+			backlog, partitions = backlog+t.Backlog, partitions+t.Partitions
+		}
+	}
+	for _, peer := range Fleets(s, f.Plan.Group) {
+		members += peer.Count
+	}
+	return int(min(max(0, backlog)/int64(max(1, min(members, partitions))), math.MaxInt32))
 }
 
 // FixedShare returns the share of a busy consumer's time that goes to the fixed costs of polls and commits.

@@ -287,7 +287,7 @@ func fullWork(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	if s.HasRecords() {
 		batch += p.PerRecord.Quantile(rare)
 		if TakesBatches(f) {
-			others := float64(max(0, p.Config.MaxPollRecords-1)) * float64(Mean(p.PerRecord))
+			others := float64(max(0, RecordsPerPoll(s, f)-1)) * float64(Mean(p.PerRecord))
 			if profile.Framework == consumers.Streams { // a stream thread polls in the middle of a longer batch
 				others = min(others, float64(p.Config.MaxPollInterval/2))
 			}

@@ -1,6 +1,8 @@
 package remedy
 
 import (
+	"cmp"
+	"math"
 	"slices"
 
 	"simulate/internal/answer"
@@ -24,7 +26,7 @@ func tunedFixes(from, to *scenario.Fleet) []tunedFix {
 		{answer.LowerHeartbeat, will.HeartbeatInterval < was.HeartbeatInterval},
 		{answer.LowerRequest, will.RequestTimeout < was.RequestTimeout},
 		{answer.RaiseRetries, will.Retries > was.Retries},
-		{answer.FewerRecords, will.MaxPollRecords < was.MaxPollRecords},
+		{answer.FewerRecords, cmp.Or(will.MaxPollRecords, math.MaxInt) < cmp.Or(was.MaxPollRecords, math.MaxInt)},
 		{answer.Cooperative, assignors.Cooperative(will.Assignors) && !assignors.Cooperative(was.Assignors)},
 		{answer.Static, to.Static && !from.Static},
 		{answer.LeaveOnClose, LeaveKey(from) != "" && LeaveKey(to) == ""},

@@ -167,7 +167,7 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 			do = scenario.Pause
 		}
 		add(name, do, batch, batchGuess(f))
-		if remedy.UsesEventLoop(f) && f.Plan.Config.MaxPollRecords > 0 && s.HasRecords() {
+		if remedy.UsesEventLoop(f) && remedy.RecordsPerPoll(s, f) > 0 && s.HasRecords() {
 			busy := backloggedRebalance(s, group, batch)
 			checks = append(checks, Check{Fault: busy, Longer: busy, Runs: ProbeRuns, Guess: batchGuess(f)})
 		}

@@ -70,9 +70,10 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	}
 	lead.Fixes, lead.Besides = slices.DeleteFunc(lead.Fixes, remedy.IsTuned), a.Others
 	shown := 1
-	// Tune does not vary the grace period or the group, and a confirmation is no fix yet.
+	// Tune does not vary the grace period or the group. A vague fix needs the next one to say what to do.
 	untuned := []answer.FixID{answer.RaiseGrace, answer.SeparateGroups}
-	if len(lead.Fixes) > 1 && (slices.Contains(untuned, lead.Fixes[1].ID) || lead.Fixes[0].ID == answer.ConfirmFault) {
+	vague := []answer.FixID{answer.ConfirmFault, answer.StopCrashLoop}
+	if len(lead.Fixes) > 1 && (slices.Contains(untuned, lead.Fixes[1].ID) || slices.Contains(vague, lead.Fixes[0].ID)) {
 		shown = 2
 	}
 	lead.Fixes = lead.Fixes[:min(shown, len(lead.Fixes))]
