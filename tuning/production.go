@@ -288,6 +288,9 @@ func (s *Search) remainingCause(ctx context.Context, a *safety.Assessment) *answ
 	if outlasts := a.Applies(answer.RaiseSession) && restart > 0 && a.Chosen.Restart > restart; outlasts || a.Applies(answer.Dynamic) {
 		needless = append(needless, answer.RestartSooner)
 	}
+	if a.Applies(answer.RaiseRetries) {
+		needless = append(needless, answer.RaiseRetries)
+	}
 	forLongBatches := []answer.FixID{answer.TolerantProbe, answer.RaiseGrace, answer.RaiseMinimum}
 	if a.Applies(answer.FewerRecords) && slices.ContainsFunc(forLongBatches, s.cause.Advises) && s.hasNoCause(ctx, s.best) {
 		needless = append(needless, forLongBatches...)

@@ -105,8 +105,8 @@ func TestReportedCases(t *testing.T) {
 		{"small-gain", nil, "", ""},
 		{"network-blip", nil, "", ""},
 		{"network-blip", []string{"session.timeout.ms=10s", "heartbeat.interval.ms=1s"}, "session.timeout.ms=45s", ""},
-		{"failover-kafkajs", nil, "session.timeout.ms=1m", "sessionTimeout: 60000,"}, // 45s fails one graceful failover in 16
-		{"network-kafkajs", nil, "session.timeout.ms=1m30s rebalance.timeout.ms=1m30s", "a crash of the coordinator's broker"},
+		{"failover-kafkajs", nil, "session.timeout.ms=1m retries=10", "sessionTimeout: 60000,"}, // 45s fails one graceful failover in 16
+		{"network-kafkajs", nil, "session.timeout.ms=1m30s rebalance.timeout.ms=1m30s retries=10", "retries: 10"},
 		{"stall-in-rebalance", nil, "session.timeout.ms=1m", "[the scenario]"}, // only what the floor needs
 		{"unreleased-id", nil, "static=false", ""},
 		{"two-fleets", nil, "session.timeout.ms=45s max.poll.interval.ms=45s", "of extra"},

@@ -50,8 +50,8 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runner.Option {
 	isUntuned := func(id answer.FixID) bool {
 		// The search tests no poll interval for a scripted hang, and no batch below the size that the limits call for.
-		untested := id == answer.LowerPoll && (a.Hangs || a.Cause.Blame.During == answer.Stall) || id == answer.FewerRecords && !a.Applies(id)
-		return untested || !remedy.IsTuned(answer.Fix{ID: id})
+		untested := id == answer.LowerPoll && (a.Hangs || a.Cause.Blame.During == answer.Stall) || id == answer.FewerRecords
+		return !a.Applies(id) && (untested || !remedy.IsTuned(answer.Fix{ID: id}))
 	}
 	run, base := s.diagnosed, s.diagnosed.Input
 	g := run.Summary.Group(s.group())

@@ -171,7 +171,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`, "tune", `^KEEP THE CURRENT SETTINGS.*KIP-848 No`,
 		},
 		{"an autoscaler in a broker log", flapping, "", "analyze", `grew and shrank at least twice, between 4 and 7 members.*7 rebalances.*autoscaling`},
-		{"an autoscaler in reproduce", flapping, "", "reproduce", `grew and shrank at least twice.*current [\d.]+/0/.*Fix If it is an autoscaler.*stabilization window`},
+		{"an autoscaler in reproduce", flapping, "", "reproduce", `grew and shrank at least twice.*Fix If it is an autoscaler.*stabilization window.*No setting is rated`},
 		{"tune does not advise a gain that run would call none", flapping, "", "tune", `^FIX THE CAUSE[^:]*: no safe change.*heartbeat.interval.ms=1s would save`},
 		{"a small gain needs no restart of its own", `pod.kind = "deployment"`, twoRollouts, "tune", `^RECOMMENDED: [1-4][.\d]*s less.*Rollout The gain is small`},
 		{

@@ -76,6 +76,8 @@ func (r *agreedRun) fault() string {
 		return ""
 	case len(f.Members) == 0:
 		return regexp.QuoteMeta(f.Kind.Name())
+	case f.Kind == answer.Crash: // the JSON does not tell the two apart
+		return `(?:crash|restart without close)` + regexp.QuoteMeta(" ("+f.Members[0])
 	}
 	return regexp.QuoteMeta(f.Kind.Name() + " (" + f.Members[0])
 }

@@ -115,6 +115,6 @@ func TestATryOptionDoesNotReplaceTheChangeForTheSafetyFloor(t *testing.T) {
 
 	screen := screenOf(t, "tune", "app.toml")
 
-	wantAll(t, screen, "rebalance delay of 1m", "the safety floor needs a change too")
+	wantAll(t, screen, "rebalance delay of 1m", "it does not replace the change below")
 	wantNone(t, screen, "needless")
 }

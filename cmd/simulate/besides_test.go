@@ -103,5 +103,5 @@ func TestNoLongerSessionIsPromisedForACoordinatorCrash(t *testing.T) {
 	wantAll(t, screen, "A) retries=10", "No gain: session.timeout.ms=45s")
 	wantNone(t, screen, "config.session.timeout.ms", "Raise sessionTimeout")
 	wantNone(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "Try A")
-	wantAll(t, flatOutput("tune", "app.toml", "-q"), "fewer healthy evictions only in")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Try retries=10", "fewer healthy evictions only in", "prevents some of them, but adds downtime")
 }

@@ -70,8 +70,7 @@ func TestTuneDoesNotMeetTheFloorAtTheCostOfTheScriptedFailover(t *testing.T) {
 		eventAt("76s", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "53s"`))
 	wantAll(t, screenOf(t, "run", "app.toml"), "session.timeout.ms=1m", "HARMFUL")
 	screen := flatOutput("tune", "app.toml", "-q")
-	wantAll(t, screen, "prevents some of them, but adds downtime")
-	wantNone(t, screen, "sessionTimeout:")
+	wantAll(t, screen, "less downtime per partition", "retries: 10", "Safety floor FAILS passes")
 }
 
 func TestNamingALibraryKeepsTheScaleDownAsACandidate(t *testing.T) {

@@ -42,7 +42,7 @@ func TestTuneCountsTheEvictionsThatItEnds(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLoaded(t, `duration = "20m"`, 12, "count = 4\nper-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000",
 		eventAt("3m", "drop", `who = "app"`, `for = "4m"`))
-	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "fewer healthy evictions (4 instead of 26)")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "Fewer healthy evictions (4 instead of 26)")
 }
 
 func TestLintWeighsOneFaultAgainstAnother(t *testing.T) {
@@ -93,8 +93,15 @@ func TestTuneDoesNotBlameTheBrokersForTheEvictionsOfAStall(t *testing.T) {
 		fleetOf("kafkajs", 5, "0s", false)+"\nper-record = \"20ms\"",
 		eventAt("5m", "stall", `who = "app-1"`, `for = "50s"`, `every = "4m"`, "times = 3")+
 			eventAt("19m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "90s"`))
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "FIX THE CAUSE", "repair the brokers before you apply", "Also: stall", "retries: 10")
+
+	// No setting keeps the members of kafka-go.
+	saveApp(t, `duration = "25m"`+"\n"+`topic = [{ name = "t", partitions = 15, rate = "20/s" }]`,
+		fleetOf("kafka-go", 5, "0s", false)+"\nper-record = \"20ms\"",
+		eventAt("5m", "pause", `who = "app-1"`, `for = "50s"`, `every = "4m"`, "times = 3")+
+			eventAt("19m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "3m"`)+eventAt("19m30s", "scale", `who = "app"`, "to = 6"))
 	wantAll(t, flatOutput("tune", "app.toml", "-q"), "FIX THE CAUSE", "repair the brokers first", "another fault evicts healthy consumers",
-		"No acceptable timeout prevents") // more retries are not tested
+		"No acceptable timeout prevents")
 }
 
 func TestDynamicMembershipRemovesADuplicateID(t *testing.T) {

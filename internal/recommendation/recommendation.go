@@ -82,7 +82,7 @@ var otherSettings = []answer.FixID{
 	answer.WatchPartitions, answer.RefreshMetadata, answer.ReadEarliest, answer.ShortBackOff, answer.RaiseGrace, answer.Stabilize,
 	answer.RaiseMinimum, answer.UniqueInstance, answer.StableTopics, answer.UnsubscribeFirst, answer.SubscribeByName,
 	answer.LowerTasksDelay, answer.SecondConsumer, answer.RaiseLagThreshold, answer.RestartApart, answer.Replay,
-	answer.FixMemory, answer.FixError, answer.RepairService, answer.FinishListener, answer.KeepRunning,
+	answer.FixMemory, answer.FixError, answer.RepairService, answer.FinishListener, answer.RaiseRetries, answer.KeepRunning,
 	answer.AwaitJoin, answer.KeepOnePod,
 }
 
@@ -236,7 +236,7 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 	case a.WorsensCause():
 		return "until then, do not apply the change below"
 	case a.Better != nil && len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor):
-		return "start with the Try option; the safety floor needs a change too"
+		return "start with the Try option, then tune again; it does not replace the change below"
 	case a.Better != nil:
 		return "start with the Try option, then tune again; it can make the change below needless"
 	case a.Problem != "":

@@ -34,10 +34,10 @@ func tunedFixes(from, to *scenario.Fleet) []tunedFix {
 	}
 }
 
-// IsTuned reports whether tune tests a fix itself.
+// IsTuned reports whether tune tests a fix itself. It raises the retries only if that ends evictions, so other gains are untested.
 func IsTuned(fix answer.Fix) bool {
 	blank := new(scenario.Fleet)
-	return slices.ContainsFunc(tunedFixes(blank, blank), func(t tunedFix) bool { return t.id == fix.ID })
+	return fix.ID != answer.RaiseRetries && slices.ContainsFunc(tunedFixes(blank, blank), func(t tunedFix) bool { return t.id == fix.ID })
 }
 
 // Applied returns the fixes of the catalogue that take a fleet from one configuration to another.

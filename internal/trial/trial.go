@@ -463,7 +463,7 @@ func (b *Bench) withJitter(s *scenario.Scenario) safety.Fault {
 func keepStartupTogether(s *scenario.Scenario) {
 	first := slices.MinFunc(s.Fleets, func(a, b scenario.Fleet) int { return cmp.Compare(a.StartAt, b.StartAt) }).StartAt
 	follows := func(e scenario.Event) bool { return e.Do == scenario.Start && e.At > first && e.At < first+2**s.Jitter }
-	if !slices.ContainsFunc(s.Events, follows) {
+	if s.HasRecords() || !slices.ContainsFunc(s.Events, follows) { // with records, the startup sets the phase of each member's batches
 		return
 	}
 	// Jitter moves the first fleet only with an event that is no later than its start, and after time 0. This one starts no consumer.
