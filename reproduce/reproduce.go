@@ -237,6 +237,9 @@ func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault)
 	simulated := f.Verdict == finding.Unreachable || f.Verdict == finding.Fenced || delaysTasks && ofWorkers ||
 		f.Verdict == finding.BrokerError && g.ByReason[trace.AppendFailed] > 0
 	r.Blocker = &Blocker{Summary: f.Summary, Cause: f.Cause, Fix: f.Fixes[0].Change + ".", Simulated: simulated}
+	if delaysTasks && !ofWorkers {
+		r.Blocker.Fix += " To simulate the workers, add --client connect."
+	}
 	switch {
 	case r.Blocker.Simulated:
 	case !f.Fatal && !slices.ContainsFunc(g.Faults, func(f incident.Fault) bool {

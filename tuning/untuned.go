@@ -3,6 +3,7 @@ package tuning
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"simulate/advice"
 	"simulate/internal/answer"
@@ -107,4 +108,13 @@ func (s *Search) loadWith(changes []string) (_ runner.Loaded, err error) {
 		}
 	}
 	return s.Study.Load(overrides...)
+}
+
+// notSearched follows the key in the warning about a framework's setting.
+const notSearched = " was not searched"
+
+// isAnsweredBy reports whether a warning asks to compare a setting that an option has measured.
+func isAnsweredBy(warning string, o *safety.Untuned) bool {
+	key, _, asks := strings.Cut(warning, notSearched)
+	return asks && slices.ContainsFunc(o.Changes, func(change string) bool { return strings.Contains(change, "."+key+"=") })
 }

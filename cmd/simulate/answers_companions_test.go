@@ -116,5 +116,7 @@ func TestATryOptionDoesNotReplaceTheChangeForTheSafetyFloor(t *testing.T) {
 	screen := screenOf(t, "tune", "app.toml")
 
 	wantAll(t, screen, "rebalance delay of 1m", "it does not replace the change below")
-	wantNone(t, screen, "needless")
+	wantNone(t, screen, "needless", "was not searched")
+	saveLogOfApp(t)
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "add --client connect")
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -74,4 +75,30 @@ func TestAlternativesReadAsSuch(t *testing.T) {
 	saveApp(t, underLoad(15), fleetOf("streams", 4, "jvm", false)+"\nconfig.restore-time = \"60s\"", rolloutOf("statefulset"))
 
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Or make this client leave the group")
+}
+
+// Reading a new partition from its start makes one long batch, unless the client has a limit.
+func TestTheFixForSkippedRecordsDoesNoHarm(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(20), fleetOf("aiokafka", 4, "0s", false)+"\nper-record = \"5ms\"",
+		eventAt("6m", "partitions", `topic = "t"`, "count = 24"))
+
+	screen := screenOf(t, "run", "app.toml")
+
+	wantAll(t, screen, "earliest, max.poll.records=")
+	wantNone(t, screen, "HARMFUL")
+	wantAll(t, screenOf(t, "tune", "app.toml"), "In the scenario, app skipped")
+}
+
+func TestReproduceDoesNotPraiseAShorterSessionForSlowStaticRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(20), fleetOf("streams", 4, "70s", true)+"\nconfig.restore-time = \"60s\"", rolloutOf("statefulset"))
+
+	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
+
+	wantAll(t, screen, "restart static members well within")
+	if regexp.MustCompile(`(session.timeout.ms=\d+s|shorter session timeout)[ \d./<]+helps`).MatchString(screen) {
+		t.Error(screen)
+	}
 }

@@ -116,6 +116,9 @@ type Finding struct {
 	Unsafe      string // of a search: the faults that still evict healthy members, and why
 }
 
+// SkippedTitle is the title of a finding about lost records.
+const SkippedTitle = "RECORDS SKIPPED"
+
 // Advises reports whether a fix is among those of the finding.
 func (f *Finding) Advises(id FixID) bool {
 	return slices.ContainsFunc(f.Fixes, func(fix Fix) bool { return fix.ID == id })

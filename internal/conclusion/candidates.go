@@ -95,6 +95,8 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 		return "if busy, not blocked"
 	case fault == incident.FaultSlow && f.ID == string(answer.LowerSession):
 		return "can evict a busy consumer"
+	case f.ID == string(answer.LowerSession) && outlastsSessions(r): // static members often have state, which then moves sooner
+		return "if partitions have no state"
 	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && mayBeCrashLoop(r):
 		return "not if killed"
 	case (f.ID == string(answer.LeaveOnClose) || f.ID == string(answer.Dynamic)) && assumesStateless(r):

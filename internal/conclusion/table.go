@@ -70,7 +70,7 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		// The logs do not show the pauses that a shorter session would evict. Only an advised fix has a note about that.
 		isBest := func(c answer.Candidate) bool { return c.Best == n }
 		advised := n == a.Try || a.Try < 0 && len(r.Current) > 1 && slices.ContainsFunc(a.Candidates, isBest)
-		if f.ID == string(answer.LowerSession) && f.Effect == reproduce.Helps && !advised {
+		if f.ID == string(answer.LowerSession) && f.Effect == reproduce.Helps && (!advised || outlastsSessions(r)) {
 			row.Effect = answer.Undecided.Label()
 		}
 		if f.ID == string(answer.RaisePoll) && f.Effect == reproduce.Harmful && hasDetail(r, faultdetail.AfterRestart) {

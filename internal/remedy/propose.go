@@ -126,6 +126,10 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.ReadEarliest:
 		p := setting("auto.offset.reset", "earliest")
 		p.Cost = "A new group, or one whose offsets expired, then reads its topics from the start."
+		if UsesEventLoop(z.fleet) && c.MaxPollRecords == 0 && z.fleet.Plan.PerRecord.Quantile(Usual) > 0 { // one batch would take them all
+			limit := setting(RecordsKey, strconv.Itoa(BatchSize(s, z.fleet)))
+			p.Title, p.changes = "earliest, "+limit.Title, both(p.changes, only(UsesEventLoop, limit.changes))
+		}
 		_, backlog := Traffic(s, z.Subject.Group.Name) // the simulated group is new, so it would read that too
 		return when(backlog == 0, p)
 	case answer.ManualCommit:

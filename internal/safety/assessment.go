@@ -73,6 +73,12 @@ func (a *Assessment) LacksProgress() bool {
 	return a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Futile > a.Cause.Blame.Downtime
 }
 
+// OmitsHarm reports whether the downtime does not show what the cause does, so that the report has to say it.
+func (a *Assessment) OmitsHarm() bool {
+	noDowntime := a.Cause.Level == answer.Bad && a.Daily != nil && a.Daily.Current < time.Second && !a.LacksProgress()
+	return noDowntime || a.Cause.Title == answer.SkippedTitle
+}
+
 // Applies reports whether the chosen settings include a fix.
 func (a *Assessment) Applies(id answer.FixID) bool {
 	return slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == id })

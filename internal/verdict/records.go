@@ -16,8 +16,6 @@ import (
 
 // The functions in this file report records that a group skipped or received twice.
 
-const skippedTitle = "RECORDS SKIPPED"
-
 func records(n int64) string {
 	if n == 1 {
 		return "1 record"
@@ -27,7 +25,7 @@ func records(n int64) string {
 
 func (g *group) skipped(n int64, cause ...string) *answer.Finding {
 	brief := "skipped " + records(n)
-	return &answer.Finding{Level: answer.Bad, Title: skippedTitle, Summary: g.name + " " + brief, Brief: brief, Cause: cause}
+	return &answer.Finding{Level: answer.Bad, Title: answer.SkippedTitle, Summary: g.name + " " + brief, Brief: brief, Cause: cause}
 }
 
 // skippedNew reports the records that reached new partitions before the consumers did.

@@ -57,7 +57,7 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	if i := slices.IndexFunc(a.Findings, independentOfLoad); overloadLeads && i > 0 {
 		lead, a.Others = &a.Findings[i], ""
 	}
-	if lead.Title == skippedTitle && lead.Blame == nil && len(g.faults) > 0 { // the offsets were lost during a fault
+	if lead.Title == answer.SkippedTitle && lead.Blame == nil && len(g.faults) > 0 { // the offsets were lost during a fault
 		lead.Blame, a.Others = g.faults[0].Blame(), ""
 	}
 	blamed := slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return lead.Blame != nil && f.Kind == lead.Blame.Fault })

@@ -65,7 +65,7 @@ func cause(a *safety.Assessment) string {
 	if during := f.Blame.During; during != "" {
 		text = textfmt.Capital(during.Name()) + ", ended by a " + phrase.BlameWords(f.Blame) + "."
 	}
-	if f.Level == answer.Bad && a.Daily != nil && a.Daily.Current < time.Second && !a.LacksProgress() { // the table shows no harm
+	if a.OmitsHarm() {
 		text += " In the scenario, " + f.Summary + "."
 	}
 	for _, fix := range f.Fixes {
