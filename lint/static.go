@@ -44,6 +44,15 @@ func leaves(e *scenario.Event, f *scenario.Fleet) bool {
 	return e.Close.Operation == consumers.LeaveGroup
 }
 
+// deploysWithoutLeaving reports whether a deployment replaces dynamic members of a group that send no LeaveGroup.
+func (v *view) deploysWithoutLeaving(group string) (found bool) {
+	v.eachRestart(func(_ int, e *scenario.Event, f running) {
+		deploys := e.Do == scenario.RollingRestart || e.Do == scenario.Rollout
+		found = found || deploys && f.Plan.Group == group && !f.Static && !leaves(e, f.Fleet)
+	})
+	return found
+}
+
 // leavesOnClose reports whether a fleet's dynamic members send LeaveGroup when they close.
 func leavesOnClose(f *scenario.Fleet) bool {
 	return f.Plan.Config.LeaveOnClose || f.Plan.Config.Streams.LeaveGroup

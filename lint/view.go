@@ -287,8 +287,9 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	switch {
 	case crashes && slices.ContainsFunc(v.Events, loops):
 		instead = "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead
-	case crashes && slices.ContainsFunc(v.Events, func(e scenario.Event) bool { return kills(&e) && e.Do == scenario.RollingRestart }):
-		instead = "close the consumers on shutdown first, because a longer session timeout prolongs each restart. Then " + instead
+	case v.deploysWithoutLeaving(p.Group):
+		crashes = true
+		instead = "make the consumers leave the group on shutdown first, because a longer session timeout prolongs each restart. Then " + instead
 	case crashes:
 		instead += "; a longer session timeout also prolongs each crash in this scenario"
 	case hangs:

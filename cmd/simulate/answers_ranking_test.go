@@ -22,7 +22,7 @@ func TestTuneRetriesARejectedCureWithItsOtherChanges(t *testing.T) {
 
 	wantAll(t, screen, "no more healthy evictions in the scenario", "group_instance_id", "restart without close")
 	wantNone(t, screen, "was rejected")
-	wantAll(t, flatOutput("lint", "app.toml"), "close the consumers on shutdown first")
+	wantAll(t, flatOutput("lint", "app.toml"), "leave the group on shutdown first")
 	wantNone(t, screenOf(t, "run", "app.toml"), "for the crash")
 }
 
@@ -101,4 +101,30 @@ func TestReproduceDoesNotPraiseAShorterSessionForSlowStaticRestarts(t *testing.T
 	if regexp.MustCompile(`(session.timeout.ms=\d+s|shorter session timeout)[ \d./<]+helps`).MatchString(screen) {
 		t.Error(screen)
 	}
+}
+
+func TestAPauseDoesNotHideThatStreamsStaysOnClose(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(45), fleetOf("streams", 4, "0s", false)+"\nconfig.restore-time = \"40s\"",
+		eventAt("6m", "pause", `who = "app-2"`, `for = "70s"`)+eventAt("20m", "rolling-restart", `who = "app"`, `down = "20s"`, `gap = "60s"`))
+
+	warnings := flatOutput("lint", "app.toml")
+
+	wantAll(t, warnings, "leave the group on shutdown first")
+	wantNone(t, warnings, "--set fleet.app.config.session.timeout.ms")
+	wantAll(t, flatOutput("reproduce", "server.log", "--client", "streams", "-o", "incident.toml"),
+		"Fix Make this client leave the group", "The columns are for a lesser fault")
+}
+
+func TestTheStatedCauseOfAWorkerHoldsForItsTasks(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"15m\"\ntopic = [{ name = \"t\", partitions = 6 }, { name = \"orders\", partitions = 12 }]",
+		"client = \"connect\"\ncount = 3\n[[fleet]]\nname = \"sink\"\ntasks-of = \"t\"\ntopics = [\"orders\"]",
+		eventAt("7m", "restart", `who = "app-3"`, "graceful = false", `down = "40s"`, `cause = "out-of-memory"`))
+
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+
+	wantAll(t, screen, "of sink timed out")
+	wantNone(t, screen, "SIGTERM", "Find why the process died")
 }

@@ -22,7 +22,7 @@ func TestAnEvictionNamesTheFailoverThatDelayedIt(t *testing.T) {
 
 func TestStaticMembershipIsNoFixForAScaleDown(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const static = "Set a stable, unique group.instance.id"
+	const static = "a stable, unique group.instance.id"
 	saveApp(t, twelveMinutes, fleetOf("streams", 6, "1s", false), eventAt("5m", "scale", `who = "app"`, "to = 4"))
 	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), static)
 	saveApp(t, twelveMinutes, fleetOf("streams", 6, "1s", false), eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`))

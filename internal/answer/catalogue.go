@@ -133,7 +133,7 @@ var (
 	PersistState    = define("persist-state", "Keep the state directory on a persistent volume (a StatefulSet in Kubernetes)", "")
 	FinishWarmUp    = define("finish-warm-up", "To finish sooner, raise max.warmup.replicas or lower probing.rebalance.interval.ms", "")
 	LowerTasksDelay = define("lower-tasks-delay",
-		"Lower scheduled.rebalance.max.delay.ms to just above a worker's usual restart time, or to 0", "")
+		"Lower scheduled.rebalance.max.delay.ms to just above a worker's usual restart time, or to 0 if tasks move cheaply", "")
 )
 
 // Brokers.

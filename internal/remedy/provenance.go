@@ -26,7 +26,7 @@ func (x Subject) Provenance() Provenance {
 	}
 	events := slices.DeleteFunc(slices.Clone(x.Scenario.Events), func(e scenario.Event) bool {
 		otherKind := e.Do == scenario.Restart && e.Graceful != x.Fault.Kind.Planned()
-		return string(e.Do) != worst.Verb || otherKind || len(e.Who) > 0 && !Affects(&e, fleet)
+		return string(e.Do) != worst.Verb || otherKind || len(e.Who) > 0 && !Affects(&e, fleet) && !affectsWorker(x.Scenario, &e, fleet)
 	})
 	all := func(is func(scenario.Event) bool) bool {
 		return len(events) > 0 && !slices.ContainsFunc(events, func(e scenario.Event) bool { return !is(e) })
