@@ -177,8 +177,7 @@ func (s *Search) onlyOverruns(ctx context.Context, c safety.Check) bool {
 // harmful reports whether the judge of all commands rejects a cure for the scenario's script. It cannot weigh rates, and
 // the other checks are for ordinary trouble that a timeout has to tolerate, except during a crash loop.
 func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
-	now := from.cell.Loaded.Scenario
-	loops := s.cause != nil && (s.cause.Blame.Fault == answer.CrashLoop || s.cause.Problem() == string(answer.CrashLoop))
+	now, loops := from.cell.Loaded.Scenario, s.blamesCrashLoop()
 	curesScript := i >= 0 && s.checks(from)[i].Name == safety.WholeScenario
 	curesFailover := i >= 0 && safety.OfBrokers([]string{s.checks(from)[i].Name})
 	// The group would pay for the cure in every crash, in every rebalance or in its own failovers, or for only part of a cure.
@@ -215,6 +214,10 @@ func (s *Search) leavesItToProbe(c *candidate, i int) bool {
 // blames reports whether a fault is the cause in the scenario's script.
 func (s *Search) blames(fault answer.Fault) bool {
 	return s.cause != nil && s.cause.Blame.Fault == fault
+}
+
+func (s *Search) blamesCrashLoop() bool {
+	return s.blames(answer.CrashLoop) || s.cause != nil && s.cause.Problem() == string(answer.CrashLoop)
 }
 
 // toleratesLongerStall reports whether a change raises a timeout that removes a stalled member.

@@ -125,7 +125,8 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 		if shorter := s.withoutRestartCover(ctx, best); shorter != nil {
 			best = s.simplified(ctx, shorter, s.knobs.session) // other changes may have paid off only with the long timeout
 		}
-		if a.Costly { // static members, for example, do not wait for a longer timeout when they restart
+		// Static members, for example, do not wait for a longer timeout when they restart. In a crash loop, the back-off grows.
+		if a.Costly && !s.blamesCrashLoop() {
 			a.Costly = false
 			best = s.cure(ctx, best, a)
 		}

@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -108,7 +109,7 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		d := roundDown(max(15*time.Second, min(s.StuckAfter, c.RequestTimeout)))
 		return when(len(fault.Waits) > 0 && d < c.RequestTimeout, setting("request.timeout.ms", Span(d)))
 	case answer.RaiseRetries:
-		return when(MoreRetries(z.fleet) != "", setting(RetriesKey, MoreRetries(z.fleet)))
+		return setting(RetriesKey, cmp.Or(MoreRetries(z.fleet), strconv.Itoa(c.Retries+5)))
 	case answer.Cooperative:
 		p, switched := Proposal{Title: Cooperative, changes: cooperate}, *z.fleet
 		switched.Plan.Config.Assignors = []string{Cooperative}

@@ -282,6 +282,7 @@ func (p *page) assumed() {
 			assumed = append(assumed, "a group of "+s.Value+" (count)")
 		case s.Key == "down" && len(p.r.Current) > 0:
 			assumed = append(assumed, "restarts of "+s.Value+` (the scenario key "down")`)
+		case s.Key == "restore-time" && p.a.Stateless: // it is named below
 		case s.Fleet == "" || !decides && p.extras < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
 		case s.Origin == "assumed":
 			assumed, startsWithKey = append(assumed, text), true
