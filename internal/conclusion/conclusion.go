@@ -145,7 +145,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = answer.Clause(clientOf(r), answer.PersistState) + ", unless it is already"
 	}
 	if a.Try < 0 && a.Repair == "" && !decided && firstCauseDecided(r) && restarts && tested(r, answer.LeaveOnClose) {
-		a.Repair = answer.Clause(clientOf(r), answer.LeaveOnClose) + ". With state, use static membership instead"
+		a.Repair = answer.Clause(clientOf(r), answer.LeaveOnClose) + ". With state, use a StatefulSet with volumes first"
 		a.Candidates = nil // their checks would displace the fix
 	}
 	if a.Try < 0 && len(r.Hypotheses) == 1 && a.Repair == "" && headlineFault(r) == incident.FaultDeployment {

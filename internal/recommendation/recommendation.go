@@ -347,7 +347,8 @@ func cure(t *tuning.Tune) string {
 func productionGain(t *tuning.Tune) string {
 	a, cured := t.Production, cure(t)
 	// The search varies the timing, so it can find evictions that the report of run does not have.
-	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0
+	runEvictsNoOne := a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0 && a.Cause.Besides == ""
+	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && runEvictsNoOne
 	saved := a.Daily.Current - a.Daily.Chosen
 	less, more := rounded.Tenths(saved)+" less downtime "+a.Daily.Unit(), rounded.Tenths(-saved)+" more downtime "+a.Daily.Unit()
 	switch {
