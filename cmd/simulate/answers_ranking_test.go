@@ -129,3 +129,44 @@ func TestTheStatedCauseOfAWorkerHoldsForItsTasks(t *testing.T) {
 	wantAll(t, screen, "of sink timed out")
 	wantNone(t, screen, "SIGTERM", "Find why the process died")
 }
+
+func TestARestartByTheProbeAddsToItsPause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(15), fleetOf("java", 5, "45s", true)+`
+pod = { kind = "statefulset", startup = { period = "10s", failures = 12 }, liveness = { period = "5s", failures = 3 } }
+config.session.timeout.ms = 90000`, eventAt("6m", "pause", `who = "app-2"`, `for = "35s"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), ", on top of the pause")
+}
+
+func TestACrashWithoutARestartIncludesTheRestore(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(20), fleetOf("streams", 4, "10s", true)+"\nconfig = { session.timeout.ms = 180000, restore-time = \"40s\" }",
+		rolloutOf("deployment"))
+
+	screen := screenOf(t, "tune", "app.toml", "--verbose")
+
+	if !regexp.MustCompile(`Outage in a crash, no restart 3m[34]\ds`).MatchString(screen) {
+		t.Errorf("want the session timeout and the restore in\n%s", screen)
+	}
+}
+
+func TestAFullScreenStillCountsTheEvictedMembers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "40m"
+topic = [{ name = "metrics", partitions = 18, rate = "900/s" }]
+[[fleet]]
+name = "ingest"
+client = "sarama"
+topics = ["metrics"]
+count = 6
+start.every = "200ms"
+per-record = "2ms"
+boot = "go"
+pod.kind = "deployment"
+pauses = [{ name = "noisy-neighbour", every = { mean = "30m" }, for = { min = "11s", max = "16s" } }]`)
+	saveLogOfApp(t)
+
+	wantAll(t, flatOutput("analyze", "server.log"), "lost a member 9 times", "Members ingest-5 and 4 others")
+}

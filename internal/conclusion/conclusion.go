@@ -45,7 +45,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	a := answer.Incident{Untested: untested(r), Try: -1, Candidates: candidates(r)}
 	a.Repair = cmp.Or(sizeRepair(r), triggerRepair(r))
 	a.BesideCause, a.Stateless = a.Repair != "", assumesStateless(r)
-	a.MaybeBusy = r.Batch == 0 && len(r.Current) == 1 && r.Current[0].Fault == incident.FaultSlow
+	a.MaybeBusy = r.Batch == 0 && slices.ContainsFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == incident.FaultSlow })
 	if hasDetail(r, incident.DetailDowngraded) {
 		a.First = answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration)
 	}

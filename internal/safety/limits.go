@@ -182,7 +182,11 @@ func (r *Runner) Lost(ctx context.Context, s *scenario.Scenario, group string) t
 	}
 	// The run may pick a process that has no partitions.
 	kill := scenario.Event{Do: scenario.Kill, Who: members(s, group, scenario.ByAny)}
-	return max(r.outage(ctx, standard(s, group, kill)), f.Plan.Config.SessionTimeout-f.Plan.Config.HeartbeatInterval)
+	lost := standard(s, group, kill)
+	for i := range lost.Scenario.Fleets {
+		lost.Scenario.Fleets[i].Pod = nil // the kubelet would restart it
+	}
+	return max(r.outage(ctx, lost), f.Plan.Config.SessionTimeout-f.Plan.Config.HeartbeatInterval)
 }
 
 // probeLimit returns the lowest limit of the fleets' liveness probes, or 0 if none is below Kafka's limit.

@@ -308,6 +308,9 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 		longest := slices.MaxFunc(fault.Outages, func(a, b metrics.Outage) int { return cmp.Compare(a.For(), b.For()) })
 		f.Summary = g.name + " lost " + textfmt.PartitionMinutes(fault.Downtime) + " partition-minutes in outages of up to " + textfmt.Duration(longest.For())
 	}
+	if cause.During != "" { // the partitions had stopped before the probe restarted their member
+		f.Summary += ", on top of the " + cause.During.Name()
+	}
 	if o.For() > g.report.Scenario.StuckAfter || o.Open && o.For() >= harm.Noticeable {
 		f.Level = answer.Bad
 	}

@@ -75,6 +75,8 @@ func (t *analysisText) answer(groups []*incident.Group, i int, d detail) {
 		}
 		if len(worst.Members) > 1 && d.incidents > 2 { // a fix is worth more than this list
 			t.Labelled("Members", t.a.members(worst.Members))
+		} else if len(worst.Members) > 2 { // the cause names only one
+			t.Labelled("Members", textfmt.AndOthers(textfmt.Short(worst.Members[0].Client), len(worst.Members)))
 		}
 		if onlySampled(g) {
 			t.Labelled("Samples", t.a.verdict(g))

@@ -87,7 +87,9 @@ func (p *page) fixTable() {
 		add(p.letter(i)+") "+cmp.Or(p.a.Rows[i].Title, title(&r.Fixes[i])), r.Fixes[i].Outcomes, p.a.Rows[i])
 	}
 	var notes []string
-	if several {
+	if several && p.a.MaybeBusy {
+		notes = append(notes, "Each cell: mean partition-minutes down or busy / healthy evictions / rebalances.")
+	} else if several {
 		notes = append(notes, "Each cell: mean downtime in partition-minutes / healthy evictions / rebalances.")
 	}
 	for _, i := range p.shown() {
