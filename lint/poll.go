@@ -343,6 +343,8 @@ func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
 		if key, limit = profileOf(s.plan).RebalanceTimeoutKey(), s.plan.RebalanceTimeout(); !s.plan.Config.ConsumerProtocol {
 			limit = v.rebalanceTimeout(s.plan.Group)
 		}
+	} else if phase := v.rebalanceTimeout(s.plan.Group); what == scriptedCallback && !s.plan.Config.ConsumerProtocol && phase < limit {
+		key, limit = profileOf(s.plan).RebalanceTimeoutKey(), phase // the client has both timeouts
 	}
 	if need < limit {
 		return

@@ -170,3 +170,19 @@ pauses = [{ name = "noisy-neighbour", every = { mean = "30m" }, for = { min = "1
 
 	wantAll(t, flatOutput("analyze", "server.log"), "lost a member 9 times", "Members ingest-5 and 4 others")
 }
+
+// The rebalance timeout of aiokafka is its session timeout by default, and far below its poll interval.
+func TestACallbackCountsAgainstTheShorterOfTwoTimeouts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for length, evicts := range map[string]bool{"25s": true, "2s": false} {
+		saveLog(t, underLoad(12), fleetOf("aiokafka", 4, "0s", false),
+			eventAt("5m", "slow-revoke", `who = "app-2"`, fmt.Sprintf("for = %q", length))+eventAt("6m", "scale", `who = "app"`, "to = 5"))
+
+		if warnings := flatOutput("lint", "app.toml"); strings.Contains(warnings, "rebalance.timeout.ms is 10s") != evicts {
+			t.Errorf("a callback of %s:\n%s", length, warnings)
+		}
+		if evicts {
+			wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml", "--verbose"), ") rebalance timeout 45s")
+		}
+	}
+}

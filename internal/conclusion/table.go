@@ -83,6 +83,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.Static) && !advised && f.Effect == reproduce.Helps && hasRoom { // an advised fix has a note about that
 			row.Title = f.Title + ", if IDs stay"
 		}
+		if f.ID == string(answer.RaisePoll) && f.Guess == "" && len(r.Current) > 1 && library(r) == "" { // libraries differ in its key
+			row.Title = strings.Replace(f.Title, "max.poll.interval.ms=", "rebalance timeout ", 1)
+		}
 		if f.ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.SlowShutdown {
 			row.Title = "the listener returns in time"
 		}
