@@ -343,8 +343,10 @@ func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
 		if key, limit = profileOf(s.plan).RebalanceTimeoutKey(), s.plan.RebalanceTimeout(); !s.plan.Config.ConsumerProtocol {
 			limit = v.rebalanceTimeout(s.plan.Group)
 		}
-	} else if phase := v.rebalanceTimeout(s.plan.Group); what == scriptedCallback && !s.plan.Config.ConsumerProtocol && phase < limit {
-		key, limit = profileOf(s.plan).RebalanceTimeoutKey(), phase // the client has both timeouts
+	} else if what == scriptedCallback && !s.plan.Config.ConsumerProtocol {
+		if phase := v.rebalanceTimeout(s.plan.Group); phase < limit { // the client has both timeouts
+			key, limit = profileOf(s.plan).RebalanceTimeoutKey(), phase
+		}
 	}
 	if need < limit {
 		return
@@ -414,8 +416,8 @@ func (v *view) silentHandler(s setup, path, what string, d random.Distribution, 
 	if c.RebalanceTimeout > 0 && need+c.HeartbeatInterval >= c.RebalanceTimeout { // any rebalance would still evict the member
 		fix = cure{instead: s.advise(answer.ShortenBatches) + "; or raise both the session timeout and " + rebalanceTimeout}
 	}
-	if what == aFullBatch && s.advise(answer.FewerRecords) != "" && v.smallerBatchFits(s, c.SessionTimeout-c.HeartbeatInterval) {
-		fix = s.fewerRecords(v.Scenario, s.advise(answer.FewerRecords))
+	if fewer := s.advise(answer.FewerRecords); what == aFullBatch && fewer != "" && v.smallerBatchFits(s, c.SessionTimeout-c.HeartbeatInterval) {
+		fix = s.fewerRecords(v.Scenario, fewer)
 	}
 	v.report(path, v.unlessOverlapped(fix, harmless),
 		"%s, and %s sends no heartbeats until its handler returns. The member is evicted after %s (%s), and its records are redelivered",

@@ -280,15 +280,14 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if p.Config.ConsumerProtocol {
 		instead = strings.Replace(instead, "the session timeout", "the group's "+keyOf(p, sessionTimeout), 1)
 	}
-	crashes, hangs := v.crashes(p.Group), v.hangsWhileStatic(p.Group)
+	crashes, hangs, stays := v.crashes(p.Group), v.hangsWhileStatic(p.Group), v.deploysWithoutLeaving(p.Group)
 	loops := func(e scenario.Event) bool {
 		return e.Do == scenario.CrashLoop || kills(&e) && e.Every != nil && e.PerDay == 0
 	}
 	switch {
 	case crashes && slices.ContainsFunc(v.Events, loops):
 		instead = "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead
-	case v.deploysWithoutLeaving(p.Group):
-		crashes = true
+	case stays:
 		instead = "make the consumers leave the group on shutdown first, because a longer session timeout prolongs each restart. Then " + instead
 	case crashes:
 		instead += "; a longer session timeout also prolongs each crash in this scenario"
@@ -305,7 +304,7 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if most := v.Broker.MaxSessionTimeout; !p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
 	}
-	if instead += remedy.JoinCost(p, d); crashes || hangs {
+	if instead += remedy.JoinCost(p, d); crashes || hangs || stays {
 		return cure{instead: instead}
 	}
 	if p.Config.ConsumerProtocol {

@@ -64,7 +64,7 @@ func TestFirstScreen(t *testing.T) {
 		{"slow-revoke", "STUCK REBALANCE", "ledger-writer-2 was inside a rebalance callback", "Move slow work"},
 		{"crash-loop", "CRASH LOOP: mailer-4", "mailer-4 exited", "Stop the crash loop"},
 		{"liveness-probe", "STUCK REBALANCE", "reports-2 failed its liveness probe", "Make the liveness probe tolerate"},
-		{"streams-bounce", "STUCK REBALANCE", "without leaving the group", "leave the group when it closes"},
+		{"streams-bounce", "STUCK REBALANCE", "without leaving the group", "Make this client leave the group when it closes"},
 		{"streams-probing", "PROBING REBALANCES", "warm-up replica", "max.warmup.replicas"},
 		{"studies/q19-connect-bounce", "DOWNTIME", "even if the worker returns", "scheduled.rebalance.max.delay.ms"},
 		{"coordinator-loading", "COORDINATOR UNAVAILABLE", "loading the offsets partition", "compacted"},

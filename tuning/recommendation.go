@@ -84,7 +84,7 @@ func (s *Search) describeAdvice(best *candidate) {
 		losesState := s.blames(answer.Deployment) && then.IsDeployment(f) && safety.HasDeployment(then, s.group()) &&
 			f.Plan.Config.Streams.RestoreTime > 0 // a rollout discards that of the standbys too
 		if key, values := remedy.FrameworkParam(f); key != "" && s.automatic && !s.searches(key) && !losesState {
-			r.Warnings = appendNew(r.Warnings, key+notSearched+" and can matter more. Compare it with simulate sweep --param "+key+"="+values+".")
+			r.Warnings = appendNew(r.Warnings, notSearched(key, values))
 		}
 	}
 	r.ClientModel = then.ClientEvidence()

@@ -109,7 +109,7 @@ func (s *Search) Run(ctx context.Context) (Tune, Settings, error) {
 	if a := s.report.Production; a != nil {
 		a.ShortRuns = s.shortRuns
 		if a.Better = s.betterThanChosen(ctx, a); a.Better != nil {
-			s.report.Warnings = slices.DeleteFunc(s.report.Warnings, func(w string) bool { return isAnsweredBy(w, a.Better) })
+			s.dropMeasuredWarnings(a.Better)
 		}
 		s.report.Cut = ctx.Err() != nil
 		if s.ProfileTimeouts && !s.report.Cut {

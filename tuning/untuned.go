@@ -110,11 +110,17 @@ func (s *Search) loadWith(changes []string) (_ runner.Loaded, err error) {
 	return s.Study.Load(overrides...)
 }
 
-// notSearched follows the key in the warning about a framework's setting.
-const notSearched = " was not searched"
+// notSearched returns the warning about a framework's setting that the search does not vary.
+func notSearched(key, values string) string {
+	return key + " was not searched and can matter more. Compare it with simulate sweep --param " + key + "=" + values + "."
+}
 
-// isAnsweredBy reports whether a warning asks to compare a setting that an option has measured.
-func isAnsweredBy(warning string, o *safety.Untuned) bool {
-	key, _, asks := strings.Cut(warning, notSearched)
-	return asks && slices.ContainsFunc(o.Changes, func(change string) bool { return strings.Contains(change, "."+key+"=") })
+// dropMeasuredWarnings removes the warnings that ask to compare a setting which an option has measured.
+func (s *Search) dropMeasuredWarnings(o *safety.Untuned) {
+	for _, f := range s.fleets(s.best.cell.Loaded.Scenario) {
+		key, values := remedy.FrameworkParam(f)
+		if slices.ContainsFunc(o.Changes, func(change string) bool { return strings.Contains(change, "."+key+"=") }) {
+			s.report.Warnings = slices.DeleteFunc(s.report.Warnings, func(w string) bool { return w == notSearched(key, values) })
+		}
+	}
 }

@@ -26,7 +26,7 @@ func TestStaticMembershipIsNoFixForAScaleDown(t *testing.T) {
 	saveApp(t, twelveMinutes, fleetOf("streams", 6, "1s", false), eventAt("5m", "scale", `who = "app"`, "to = 4"))
 	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), static)
 	saveApp(t, twelveMinutes, fleetOf("streams", 6, "1s", false), eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`))
-	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), static)
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Or set "+static)
 }
 
 func TestACooperativeHandlerSurvivesOnlyTheRebalanceTimeout(t *testing.T) {

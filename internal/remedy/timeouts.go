@@ -156,8 +156,8 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	p.Cost = "A crash then takes up to " + Span(d) + " to detect" + JoinCost(&z.fleet.Plan, d) + "."
 	if LeaveKey(z.fleet) != "" && !z.Static {
 		p.Cost += " So does each restart, unless you also make this client leave the group on close."
-	} else if MoreRetries(z.fleet) != "" {
-		p.Cost += " So can a broker crash, unless you also raise retry.retries to " + MoreRetries(z.fleet) + "."
+	} else if retries := MoreRetries(z.fleet); retries != "" {
+		p.Cost += " So can a broker crash, unless you also raise retry.retries to " + retries + "."
 	}
 	return p
 }

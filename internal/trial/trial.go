@@ -461,9 +461,12 @@ func (b *Bench) withJitter(s *scenario.Scenario) safety.Fault {
 // keepStartupTogether makes jitter delay the first consumer like those that events start just after it. They would otherwise
 // miss its initial rebalance. It replaces the scenario's slices, and leaves their elements as they are.
 func keepStartupTogether(s *scenario.Scenario) {
+	if s.HasRecords() { // the startup then sets the phase of each member's batches, so it has to vary
+		return
+	}
 	first := slices.MinFunc(s.Fleets, func(a, b scenario.Fleet) int { return cmp.Compare(a.StartAt, b.StartAt) }).StartAt
 	follows := func(e scenario.Event) bool { return e.Do == scenario.Start && e.At > first && e.At < first+2**s.Jitter }
-	if s.HasRecords() || !slices.ContainsFunc(s.Events, follows) { // with records, the startup sets the phase of each member's batches
+	if !slices.ContainsFunc(s.Events, follows) {
 		return
 	}
 	// Jitter moves the first fleet only with an event that is no later than its start, and after time 0. This one starts no consumer.

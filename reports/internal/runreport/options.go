@@ -68,10 +68,12 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	if d.notes {
 		o.Notes = append(o.Notes, removals...)
 	}
-	if o.hidden > 0 && len(o.Table.Rows) == 0 {
-		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(o.hidden, "tested option")+notable+".")
-	} else if o.hidden > 0 {
-		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(o.hidden, "more option")+notable+".")
+	if o.hidden > 0 {
+		noun := "more option"
+		if len(o.Table.Rows) == 0 {
+			noun = "tested option"
+		}
+		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(o.hidden, noun)+notable+".")
 	}
 	if a.Untried > 0 {
 		o.Notes = append(o.Notes, "Skipped "+metrics.Plural(a.Untried, "option")+" to save time.")
