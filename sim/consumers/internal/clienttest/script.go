@@ -2,6 +2,7 @@ package clienttest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -102,6 +103,10 @@ func (s *Script) Step() {
 		effects := s.Process.Step(s.At)
 		s.printEffects(effects)
 		s.printWait()
+		exited := slices.ContainsFunc(effects, func(e core.Effect) bool { return e.Kind == core.Exit })
+		if kind := s.Process.PollWait().Kind; exited && kind != core.WaitExited {
+			s.t.Errorf("the process exited at %v, but waits for %s", s.At, WaitNames[kind])
+		}
 		if !s.deliver(effects) {
 			return
 		}

@@ -242,5 +242,6 @@ func (p *franz) franzBackoff(failures int) time.Duration {
 
 func (p *franz) exit(reason trace.Reason) {
 	p.become(franzGone, clock.Never)
+	p.group.stage = franzRequestIdle // a heartbeat can outlast a session that an OffsetFetch ended
 	p.Exits(reason)
 }
