@@ -279,6 +279,9 @@ func (s *Search) cureCheck(ctx context.Context, from *candidate, i int) *candida
 	}
 	passes := func(c *candidate) bool {
 		then := s.checks(c)[i]
+		if s.leavesItToProbe(c, i) && !s.leavesItToProbe(lenient, i) {
+			return false
+		}
 		if withMargin {
 			return !s.faults.Harms(ctx, then.Longer, then.Runs) && !s.faults.Harms(ctx, then.Fault, then.Runs)
 		}
