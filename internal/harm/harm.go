@@ -131,14 +131,23 @@ func (f *Fault) Blocks() bool {
 	return f.Kind != answer.Coordinator && (len(f.Waits) > 0 || slices.ContainsFunc(f.Prolonged, long))
 }
 
+// RollingExits counts the occurrences that belong to a rolling restart. They need another fix than crashes.
+func (f *Fault) RollingExits() (n int) {
+	for _, o := range f.Occurrences {
+		if o.rolling {
+			n++
+		}
+	}
+	return n
+}
+
 // Blame summarises the fault for a finding.
 func (f *Fault) Blame() *answer.Blame {
 	b := &answer.Blame{Fault: f.Kind, During: f.Worst().During, Downtime: f.Downtime, Futile: f.futile, Blocking: len(f.Waits) > 0}
 	b.Stale = f.Kind.Exits() && (!f.Kind.Planned() || len(f.Removals) > 0)
-	b.Rolling = f.Kind == answer.Crash
+	b.Rolling = f.Kind == answer.Crash && f.RollingExits() == len(f.Occurrences)
 	seen := map[string]bool{"": true}
 	for _, o := range f.Occurrences {
-		b.Rolling = b.Rolling && o.rolling
 		if !seen[o.Who] {
 			seen[o.Who], b.Members = true, append(b.Members, o.Who)
 		}

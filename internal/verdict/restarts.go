@@ -14,7 +14,6 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
-	"simulate/sim/scenario"
 	"simulate/sim/wire"
 )
 
@@ -124,7 +123,7 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		others := slices.DeleteFunc(g.fixesFor(fault), func(id answer.FixID) bool { return id == answer.FindCrash })
 		f.Fixes = g.fixes(fault, slices.Insert(others, 0, answer.FindCrash)...)
 	}
-	if byDeployment, all := rollingExits(fault), len(fault.Occurrences); byDeployment > 0 && byDeployment < all {
+	if byDeployment, all := fault.RollingExits(), len(fault.Occurrences); byDeployment > 0 && byDeployment < all {
 		f.Cause = append(f.Cause, fmt.Sprintf("A rolling restart without LeaveGroup caused %d of the %d exits.", byDeployment, all))
 		if f.Fixes == nil {
 			f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
@@ -137,16 +136,6 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, "The scenario restarts it after a fixed delay, without the kubelet's back-off.")
 	}
 	return f
-}
-
-// rollingExits counts the exits of a fault that belong to a deployment. They need another fix than crashes.
-func rollingExits(fault *harm.Fault) (n int) {
-	for _, o := range fault.Occurrences {
-		if o.Verb == string(scenario.RollingRestart) {
-			n++
-		}
-	}
-	return n
 }
 
 // refusedAfterCrashes reports whether all fatal errors of a crash are of new processes whose old member had not expired.
