@@ -31,6 +31,8 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 		}
 	} else if sizeChange.Evidence != "" && len(all) > 0 {
 		all = slices.Insert(all, 0, sizeChange)
+	} else if f := lead.Unlisted; f != nil && o.Assume == "" && len(all) > 0 && !slices.Contains(all[0].Faults, f.Kinds[0]) {
+		all = slices.Insert(all, 0, Cause{Faults: f.Kinds, Count: 1, Evidence: f.Evidence, Detail: faultdetail.Unlisted})
 	} else if onlyWaits && o.Assume == "" && triggerOf(lead) != incident.NoDetail {
 		// The waits only prolong those rebalances.
 		all = slices.Insert(all, 0, causeOf(lead))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -119,4 +120,53 @@ func TestATryOptionDoesNotReplaceTheChangeForTheSafetyFloor(t *testing.T) {
 	wantNone(t, screen, "needless", "was not searched")
 	saveLogOfApp(t)
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "add --client connect")
+}
+
+// A session timeout below the pause evicts no healthy member either, but only because the probe kills the pod first.
+func TestTuneCuresAProbedPauseBesideAStall(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "35m"
+topic = [{ name = "invoices", partitions = 24, rate = "100/s" }]
+[[fleet]]
+name = "billing"
+topics = ["invoices"]
+start.every = "300ms"
+per-record = "15ms"
+pod = { kind = "deployment", liveness.initial-delay = "30s" }
+`+fleetOf("spring", 5, "spring-boot", false)+"\n"+eventAt("6m", "stall", `who = "billing-2"`, `for = "4m"`)+
+		eventAt("6m30s", "scale", `who = "billing"`, "to = 6")+eventAt("22m", "pause", `who = "billing-4"`, `for = "70s"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "No more healthy evictions", "session.timeout.ms=90000", "failureThreshold")
+	wantNone(t, screen, "No tested setting")
+}
+
+// A probe that kills busy pods leaves many expiries in the log. They must not displace the wait that analyze reports first.
+func TestReproduceLeadsWithTheWaitThatAShutdownEnded(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	const wait = "did not rejoin, and the wait ended when it shut down"
+	compared := 0
+	for _, count := range []int{3, 4, 5} {
+		saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"10/s\", backlog = 15000 }]",
+			fleetOf("spring", count, "spring-boot", false)+`
+per-record = "150ms"
+pod = { kind = "deployment", liveness = { initial-delay = "30s", poll-within = "20s" } }
+config = { "auto.offset.reset" = "earliest" }`, "")
+		saveLogOfApp(t)
+		if cause, _, _ := strings.Cut(flatOutput("analyze", "server.log"), " Evidence "); !strings.Contains(cause, wait) {
+			continue
+		}
+		compared++
+
+		screen := flatOutput("reproduce", "server.log", "-o", t.TempDir()+"/incident.toml")
+
+		wantAll(t, screen, wait, "If it was slow processing")
+		wantNone(t, screen, "fix the network")
+	}
+	if compared == 0 {
+		t.Error("analyze blames that wait in no log")
+	}
 }

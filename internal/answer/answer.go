@@ -237,6 +237,10 @@ type Incident struct {
 	MaybeBusy   bool // the downtime includes gaps between polls, which may be long batches
 
 	LacksLines bool // the log is filtered or cut, so a run that matches it proves little
+
+	LesserColumns   bool // Repair is for the cause, and the hypotheses are about another fault
+	NamesHypotheses bool // the answer mentions the hypotheses, so it has to state what each assumes
+	OffersGoal      bool // the scenario can become a regression test for a rated fix
 }
 
 // TestedFix is the verdict on one fix over all hypotheses.

@@ -38,6 +38,9 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	}
 	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
 	a.LacksLines = hasDetail(r, faultdetail.Filtered)
+	a.LesserColumns, a.OffersGoal = a.Repair != "" && len(r.Current) > 1, r.Goal != nil && a.Untested == ""
+	onlyBlocker := r.Blocker != nil && len(r.Current) == 0
+	a.NamesHypotheses = (a.Untested == "" || a.Candidates != nil) && !onlyBlocker
 	return a
 }
 
@@ -48,6 +51,13 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	a.MaybeBusy = r.Batch == 0 && slices.ContainsFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == incident.FaultSlow })
 	if hasDetail(r, incident.DetailDowngraded) {
 		a.First = answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration)
+	}
+	if firstDetail(r) == faultdetail.Unlisted {
+		a.Repair, a.Candidates = "if it was slow processing, "+repair(r, incident.FaultSlow), nil
+		if a.Withheld = "No run tests that fault. Confirm it: " + incident.FaultSlow.Check() + "."; a.Untested != "" {
+			a.Untested = a.Withheld
+		}
+		return a
 	}
 	if a.Untested != "" {
 		a.Unless = reservations(r, -1)

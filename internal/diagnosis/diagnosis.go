@@ -368,6 +368,9 @@ func (d *diagnoser) stuck() findings {
 		f = &waited
 	}
 	e := d.explain(f, d.cause(s.Cause), true)
+	if f != nil && f.Symptom == incident.SymptomLateJoin && e.Rank == 0 {
+		e.Unlisted = f
+	}
 	if f == nil && s.Open && d.pollTimeouts.count >= loopCount { // the log ends in one more round of that loop
 		if loop := d.pollTimeout(); loop != nil {
 			e = loop[0].Explanation

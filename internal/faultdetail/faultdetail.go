@@ -81,6 +81,9 @@ const WarmUp = BusyLoop - 1
 // ShortSession marks a member that gave up its ID in a coordinator move, with a session timeout below the default.
 const ShortSession = WarmUp - 1
 
+// Unlisted marks a late rejoin that analyze blames, but that no scenario repeats. Only the causes of a reproduction have it.
+const Unlisted = ShortSession - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

@@ -170,6 +170,8 @@ type Explanation struct {
 	Root       bool // a client error that is a cause in itself
 	Swings     bool // the group keeps growing and shrinking
 	Rank       int  // of its fault in incident.GroupFaults, from 1; 0 if it is about none
+
+	Unlisted *incident.Fault // a late rejoin that a stuck rebalance implies, and that the group's faults lack; or nil
 }
 
 // Candidate is a possible cause and the log line or metric that would confirm it.

@@ -16,7 +16,7 @@ func TestCaveatsAreShown(t *testing.T) {
 	for want, change := range map[string]func(*reproduce.Reproduction){
 		"process pause, slow handler or crash": func(r *reproduce.Reproduction) { r.Causes[0].Handler = true },
 		"or A (trade-off)":                     func(r *reproduce.Reproduction) { r.Fixes[0].Outcomes[0].Effect = reproduce.TradeOff },
-		"No ACL. A scenario has at most the effects of this fault. Fix Add one.": func(r *reproduce.Reproduction) {
+		"No ACL. The scenario does not simulate this fault itself. Fix Add one.": func(r *reproduce.Reproduction) {
 			r.Blocker = &reproduce.Blocker{Summary: "rejected a consumer", Cause: "No ACL.", Fix: "Add one."}
 		},
 		"they assume slow processing. Instead, subscribe by topic name": func(r *reproduce.Reproduction) { r.Causes[0].Detail = incident.DetailTopicChange },

@@ -60,7 +60,7 @@ func (p *page) fixTable() {
 		t.Head[1] = "Down or busy\npartition-min"
 	}
 	if several {
-		if t.Head = []string{"Fix"}; p.a.Repair != "" && p.a.Try >= 0 {
+		if t.Head = []string{"Fix"}; p.a.LesserColumns && p.a.Try >= 0 {
 			t.Head[0] = "Fix, by lesser fault"
 		}
 		for _, name := range p.a.Columns {
@@ -118,7 +118,7 @@ func (p *page) fix() {
 	p.Blank()
 	switch several := len(p.r.Current) > 1; {
 	case a.Try < 0 && several:
-		if a.Repair != "" {
+		if a.LesserColumns {
 			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns are for a lesser fault.")
 		}
 		if p.candidates(true); a.Candidates == nil && a.Unless == "" {
@@ -148,7 +148,7 @@ func (p *page) candidates(advise bool) {
 		return
 	}
 	lines := []string{"The logs cannot decide. Find the fault, then rerun with --assume."}
-	if p.a.Repair != "" && len(p.a.Columns) > 1 { // the repair is for the cause
+	if p.a.LesserColumns {
 		lines[0] = "The logs cannot decide the lesser fault. Find it, then use --assume."
 	}
 	for _, c := range p.a.Candidates {

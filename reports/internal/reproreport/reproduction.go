@@ -181,7 +181,7 @@ func (p *page) blocker(b *reproduce.Blocker) {
 	if b.Simulated {
 		fix += " No consumer timeout restores consumption."
 	} else {
-		cause += " A scenario has at most the effects of this fault."
+		cause += " The scenario does not simulate this fault itself."
 	}
 	p.Labelled("Cause", cause)
 	p.Labelled("Fix", fix)
@@ -305,7 +305,7 @@ func (p *page) assumed() {
 		load = "a backlog that makes each batch take " + textfmt.Duration(p.r.Batch) + "."
 	}
 	text := strings.Join(append(assumed, load), ", ")
-	if namesHypotheses := p.a.Untested == "" || p.a.Candidates != nil; namesHypotheses {
+	if p.a.NamesHypotheses {
 		text += otherAssumptions(p.r)
 	}
 	if derived != nil {
@@ -321,7 +321,7 @@ func (p *page) assumed() {
 func otherAssumptions(r *reproduce.Reproduction) string {
 	text, faults := "", []string{}
 	for i, h := range r.Hypotheses {
-		if len(h.Assumes) == 0 || r.Blocker != nil && len(r.Current) == 0 { // the report then names no hypothesis
+		if len(h.Assumes) == 0 {
 			continue
 		}
 		faults = append(faults, string(h.Fault))
@@ -402,7 +402,7 @@ func (p *page) scenario() {
 			text += " That means a shorter scripted fault: max.poll.records has no effect on it."
 		}
 	case p.terse():
-	case r.Goal != nil && p.a.Untested == "":
+	case p.a.OffersGoal:
 		text += ". --expect goal makes it a regression test."
 	case !p.All:
 		text += ". Use --verbose for details."
