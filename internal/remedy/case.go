@@ -44,14 +44,27 @@ func (x Subject) Fleet() *scenario.Fleet {
 	return f
 }
 
+// namesOf returns the names of a fleet's library. The catalogue has cooperative rebalancing only for the libraries in which
+// a log can count on it. A fleet's profile also tells the version.
+func namesOf(f *scenario.Fleet) answer.Client {
+	c := answer.ClientNamed(f.Plan.Client)
+	c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
+	if c.Cooperative == "" && CanCooperate(f) {
+		c.Cooperative, c.Switch = "Switch "+c.Assignors+" to the cooperative-sticky assignor", answer.ClientNamed("java").Switch
+		if Profile(f).OneProtocol {
+			c.Switch = answer.ClientNamed("librdkafka").Switch
+		}
+	}
+	return c
+}
+
 // Client returns the names of the subject's library, without the options that its group cannot use or uses already.
 func (x Subject) Client() answer.Client {
 	f := x.Fleet()
 	if f == nil {
 		return answer.ClientNamed("")
 	}
-	c := answer.ClientNamed(f.Plan.Client)
-	c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
+	c := namesOf(f)
 	if f.TasksOf != "" { // the worker owns the consumers of its tasks
 		c.Close = answer.ClientNamed("connect").Close
 	}

@@ -42,11 +42,9 @@ func IsTuned(fix answer.Fix) bool {
 
 // Applied returns the fixes of the catalogue that take a fleet from one configuration to another.
 func Applied(from, to *scenario.Fleet) (fixes []answer.Fix) {
-	client := answer.ClientNamed(to.Plan.Client)
-	client.ConsumerProtocol = to.Plan.Config.ConsumerProtocol
 	for _, t := range tunedFixes(from, to) {
 		if t.made {
-			fixes = append(fixes, answer.Describe(client, t.id)...)
+			fixes = append(fixes, answer.Describe(namesOf(to), t.id)...)
 		}
 	}
 	return fixes
