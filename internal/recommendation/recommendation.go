@@ -352,7 +352,7 @@ func productionGain(t *tuning.Tune) string {
 	saved := a.Daily.Current - a.Daily.Chosen
 	less, more := rounded.Tenths(saved)+" less downtime "+a.Daily.Unit(), rounded.Tenths(-saved)+" more downtime "+a.Daily.Unit()
 	switch {
-	case saved.Abs() < time.Second/2, saved < 0 && -saved < a.Daily.Current/10 && cured != "": // too small for ten runs to measure
+	case saved.Abs() < time.Second/2, saved.Abs() < a.Daily.Current/10 && cured != "": // too small for ten runs to measure
 		return cured
 	case cured != "" && a.LacksProgress(): // the two downtimes are not comparable
 		return cured

@@ -50,8 +50,9 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		case i == g.Next:
 			o.add(a, g, i, true)
 		case room == 0, !d.notes && g.Options[i].OtherFault: // without its note, the row would mislead
-			if o.hidden++; g.Options[i].Tempting && option.Effect == answer.Helps && notable == "" {
-				notable = ", such as " + name + " (downtime " + textfmt.PartitionMinutes(option.Downtime) + ")"
+			if o.hidden++; g.Options[i].Tempting && option.Effect.Gains() && notable == "" {
+				effect := strings.TrimSuffix(", "+option.Effect.Label(), ", "+answer.Helps.Label())
+				notable = ", such as " + name + " (downtime " + textfmt.PartitionMinutes(option.Downtime) + effect + ")"
 			}
 		default:
 			room--
