@@ -140,6 +140,7 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		case onlySlow && !worst.Callback && t.draft.choices.batch == 0 && atOneTime(same) && diagnosis.SharedStall(g) != "":
 			worst.Detail, worst.Evidence = faultdetail.SharedStall, worst.Evidence+" "+diagnosis.SharedStall(g)
 		}
+		worst.Evidence = strings.TrimSpace(worst.Evidence + " " + diagnosis.UnlikeReturn(same, &worst))
 		all = append(all, Cause{
 			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,

@@ -53,6 +53,8 @@ func (d *draft) preface(r *Reproduction) []string {
 	}
 	if b := r.Blocker; b != nil && !b.Simulated {
 		all = append(all, "Not in this scenario: "+plain(b.Cause))
+	} else if b != nil {
+		all = append(all, "Cause: "+plain(b.Cause), "The other events can be stand-ins for its effects, and run may blame them.")
 	}
 	for i, h := range r.Hypotheses {
 		title := h.Fault.Title()

@@ -170,3 +170,29 @@ config = { "auto.offset.reset" = "earliest" }`, "")
 		t.Error("analyze blames that wait in no log")
 	}
 }
+
+func TestEvictionsWithUnlikeReturnsAreToldApart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for second, unlike := range map[string]bool{"5m": true, "70s": false} {
+		saveApp(t, underLoad(25), fleetOf("java", 4, "jvm", false),
+			eventAt("6m", "pause", `who = "app-2"`, `for = "60s"`)+eventAt("9m", "pause", `who = "app-4"`, `for = "`+second+`"`))
+		saveLogOfApp(t)
+
+		for _, command := range [][]string{{"analyze"}, {"reproduce", "-o", t.TempDir() + "/incident.toml"}} {
+			screen := flatOutput(append(command, "server.log")...)
+			if strings.Contains(screen, "so its cause may differ") != unlike {
+				t.Errorf("%s, pauses of 60s and %s: unlike is %t, but got\n%s", command[0], second, unlike, screen)
+			}
+		}
+	}
+}
+
+// An eviction is the price of that option, but an operator in an outage has to hear of it.
+func TestRunNamesAHiddenTradeOffWithFarLessDowntime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(35)+"\nbrokers.count = 3", fleetOf("librdkafka", 5, "1s", false),
+		eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "90s"`)+
+			eventAt("14m", "stall", `who = "app-3"`, `for = "8m"`, `cause = "dependency"`)+eventAt("15m", "scale", `who = "app"`, "to = 6"))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "such as max.poll.interval.ms=1m (downtime", "trade-off)")
+}

@@ -54,7 +54,11 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	}
 	if firstDetail(r) == faultdetail.Unlisted {
 		a.Repair, a.Candidates = "if it was slow processing, "+repair(r, incident.FaultSlow), nil
-		if a.Withheld = "No run tests that fault. Confirm it: " + incident.FaultSlow.Check() + "."; a.Untested != "" {
+		a.Withheld = "No run tests that fault. Confirm it: " + incident.FaultSlow.Check() + "."
+		if slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return slices.Index(c.Faults, incident.FaultDeployment) == 0 }) {
+			a.Withheld += " " + answer.Describe(clientOf(r), answer.CheckRestarts)[0].Change + "."
+		}
+		if a.Untested != "" {
 			a.Untested = a.Withheld
 		}
 		return a

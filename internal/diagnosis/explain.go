@@ -37,7 +37,27 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	} else if burst := d.cause(incident.BrokerPause); burst != nil && d.inBurst(f) {
 		e.Cause += " " + burst.Text + "."
 	}
+	if e.Rank > 0 {
+		e.Cause = strings.TrimSpace(e.Cause + " " + UnlikeReturn(d.faults[e.Rank-1], f))
+	}
 	return e
+}
+
+// UnlikeReturn names a member that was away for much longer or shorter than that of an undecided expiry, or returns "".
+// same holds the faults that are reported as one.
+func UnlikeReturn(same []incident.Fault, f *incident.Fault) string {
+	returned := func(o *incident.Fault) bool { return o.At != logs.NoTime && o.Until != logs.NoTime && o.Until > o.At }
+	if f.Symptom != incident.SymptomExpired || len(f.Kinds) < 2 || f.Detail != incident.NoDetail || !returned(f) {
+		return ""
+	}
+	other := first(same, func(o *incident.Fault) bool {
+		own, its := f.Until.Sub(f.At), o.Until.Sub(o.At)
+		return returned(o) && o.Client != f.Client && max(own, its) > 3*min(own, its)+time.Minute
+	})
+	if other == nil {
+		return ""
+	}
+	return other.Client + " rejoined after " + rounded.Duration(other.Until.Sub(other.At)) + ", so its cause may differ."
 }
 
 // inBurst reports whether an undecided expiry may share its cause with others at that time.
