@@ -114,7 +114,8 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 	pause := s.exposure(of).Pause
 	// Once another fault is gone, the longest timeout may do, if without its margin.
 	otherCause := s.cause != nil && !s.blames(answer.Pause) && !s.blames(answer.Network)
-	mayBeCurable := otherCause && pause+c.HeartbeatInterval < answer.LongestForPauses
+	neverWaitedOut := pause > s.exposure(withoutNetworkOutages(of, s.blamedFleet(of))).Pause && !remedy.HasRates(of, s.group())
+	mayBeCurable := otherCause && !neverWaitedOut && pause+c.HeartbeatInterval < answer.LongestForPauses
 	a.Capped = c.SessionTimeout <= answer.LongestForPauses && answer.IsOutage(pause, c.HeartbeatInterval) && !mayBeCurable
 	a.GivesUpID = s.diagnosed != nil && s.givesUpID()
 	a.EndsLoop = s.loops() && !remedy.OutlastsSync(of, s.slowestFleet(of))

@@ -196,3 +196,27 @@ func TestRunNamesAHiddenTradeOffWithFarLessDowntime(t *testing.T) {
 
 	wantAll(t, screenOf(t, "run", "app.toml"), "such as max.poll.interval.ms=1m (downtime", "trade-off)")
 }
+
+func TestReproduceSaysToRestartARefusedConsumer(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(20), fleetOf("spring", 4, "spring-boot", true)+"\npod.kind = \"statefulset\"\nconfig.group.protocol = \"consumer\"",
+		eventAt("7m", "restart", `who = "app-2"`, "graceful = false", `down = "2s"`))
+	saveLogOfApp(t)
+
+	const restart = "Restart the failed consumers"
+	wantAll(t, screenOf(t, "analyze", "server.log"), restart)
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "First "+restart)
+}
+
+// A second search would not test a longer timeout either, so the report must not send the user there.
+func TestTuneSaysWhyItWaitsOutNoLongDropBesideAnotherCause(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(30), fleetOf("kafka-python", 5, "2s", false),
+		eventAt("4m", "crash-loop", `who = "app-2"`, `up = "50s"`, `until = "12m"`)+eventAt("20m", "drop", `who = "app-4"`, `for = "70s"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "Crash loop", "No acceptable timeout", "would delay every failover")
+	wantNone(t, screen, "No tested setting")
+}

@@ -51,6 +51,8 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	a.MaybeBusy = r.Batch == 0 && slices.ContainsFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == incident.FaultSlow })
 	if hasDetail(r, incident.DetailDowngraded) {
 		a.First = answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration)
+	} else if hasDetail(r, faultdetail.StillDown) {
+		a.First = answer.Describe(clientOf(r), answer.RestartConsumer)
 	}
 	if firstDetail(r) == faultdetail.Unlisted {
 		a.Repair, a.Candidates = "if it was slow processing, "+repair(r, incident.FaultSlow), nil

@@ -84,6 +84,9 @@ const ShortSession = WarmUp - 1
 // Unlisted marks a late rejoin that analyze blames, but that no scenario repeats. Only the causes of a reproduction have it.
 const Unlisted = ShortSession - 1
 
+// StillDown marks a fault after which a consumer failed and did not rejoin. Only the causes of a reproduction have it.
+const StillDown = Unlisted - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota
