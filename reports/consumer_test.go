@@ -116,7 +116,7 @@ event = [{ at = "1m", do = "restart", graceful = false, down = "10s", who = "a-1
 	if text := b.String(); strings.Contains(text, "FENCED") || !strings.Contains(text, "rejected with UNRELEASED_INSTANCE_ID") {
 		t.Errorf("wrong error in\n%s", text)
 	}
-	checkScreen(t, tuneText(t, source), "RECOMMENDED, 1 warning: no more fatal errors", "Remove group.instance.id", "Longest restart survived 3")
+	checkScreen(t, tuneText(t, source), "RECOMMENDED, 1 warning: no more fatal errors", "Remove group.instance.id", "Longest graceful restart 3")
 }
 
 func TestFatalErrorThatNoSettingCures(t *testing.T) {

@@ -220,3 +220,12 @@ func TestTuneSaysWhyItWaitsOutNoLongDropBesideAnotherCause(t *testing.T) {
 	wantAll(t, screen, "Crash loop", "No acceptable timeout", "would delay every failover")
 	wantNone(t, screen, "No tested setting")
 }
+
+func TestRunSaysWhichLesserFaultEvictedHealthyMembers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(20)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "2s", false),
+		eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "40s"`)+
+			eventAt("10m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "45s"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "CONSUMER LOST", "coordinator failover (4 healthy evictions)")
+}

@@ -252,8 +252,12 @@ func otherFaults(findings []answer.Finding) string {
 			continue
 		}
 		fault, name := f.Blame.Name(), phrase.BlameWords(f.Blame)
-		if lead := findings[0].Blame; lead != nil && lead.Downtime+lead.Futile > 0 && 2*f.Blame.Downtime > lead.Downtime {
+		switch lead, evictions := findings[0].Blame, f.Blame.HealthyEvictions; {
+		case lead == nil:
+		case lead.Downtime+lead.Futile > 0 && 2*f.Blame.Downtime > lead.Downtime:
 			name = fault + " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
+		case lead.HealthyEvictions == 0 && evictions > 0 && name == fault: // they would read as those of the headline
+			name += " (" + metrics.Plural(evictions, "healthy eviction") + ")"
 		}
 		if !slices.ContainsFunc(names, func(listed string) bool { return strings.HasPrefix(listed+" (", fault+" (") }) {
 			names = append(names, name)
