@@ -114,7 +114,7 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 	pause := s.exposure(of).Pause
 	// Once another fault is gone, the longest timeout may do, if without its margin.
 	otherCause := s.cause != nil && !s.blames(answer.Pause) && !s.blames(answer.Network)
-	neverWaitedOut := pause > s.exposure(withoutNetworkOutages(of, s.blamedFleet(of))).Pause && !remedy.HasRates(of, s.group())
+	neverWaitedOut := pause > s.pauseToOutlast(of)
 	mayBeCurable := otherCause && !neverWaitedOut && pause+c.HeartbeatInterval < answer.LongestForPauses
 	a.Capped = c.SessionTimeout <= answer.LongestForPauses && answer.IsOutage(pause, c.HeartbeatInterval) && !mayBeCurable
 	a.GivesUpID = s.diagnosed != nil && s.givesUpID()
@@ -251,6 +251,14 @@ func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 		})
 	}
 	return fault == answer.Network && len(withoutNetworkOutages(of, f).Events) < len(of.Events)
+}
+
+// pauseToOutlast returns the longest silence that a session timeout should cover. Without rates, that is no network outage.
+func (s *Search) pauseToOutlast(of *scenario.Scenario) time.Duration {
+	if !remedy.HasRates(of, s.group()) {
+		of = withoutNetworkOutages(of, s.blamedFleet(of))
+	}
+	return s.exposure(of).Pause
 }
 
 // withoutNetworkOutages leaves out the network drops of a fleet that are so long that its partitions should fail over.

@@ -44,10 +44,7 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
 			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
 	}
-	pause := x.Pause
-	if !remedy.HasRates(of, s.group()) {
-		pause = s.exposure(withoutNetworkOutages(of, f)).Pause
-	}
+	pause := s.pauseToOutlast(of)
 	silence := pause + f.Plan.Config.HeartbeatInterval
 	if silence > longest && silence < answer.LongestForPauses && !s.causeIsOutage(of) && !s.blames(answer.CrashLoop) {
 		needed := min(answer.Covering(pause, f.Plan.Config.HeartbeatInterval), answer.LongestForPauses)

@@ -238,6 +238,7 @@ type Incident struct {
 
 	LacksLines bool // the log is filtered or cut, so a run that matches it proves little
 
+	OnlyBlocker     bool // a problem that no consumer setting fixes is the whole answer, so there is no table
 	LesserColumns   bool // Repair is for the cause, and the hypotheses are about another fault
 	NamesHypotheses bool // the answer mentions the hypotheses, so it has to state what each assumes
 	OffersGoal      bool // the scenario can become a regression test for a rated fix

@@ -33,14 +33,14 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Untested = "No setting is rated: the scenario replays the starts and stops, and only guesses why members rejoined slowly. " +
 			"To compare fixes, add the autoscaler and use simulate run."
 	}
-	if r.Blocker != nil && len(r.Current) == 0 && firstDetail(r) == incident.DetailAutoscaled {
+	a.OnlyBlocker = r.Blocker != nil && len(r.Current) == 0
+	if a.OnlyBlocker && firstDetail(r) == incident.DetailAutoscaled {
 		a.Besides = r.Causes[0].Evidence + " Fix: " + sizeRepair(r) + "."
 	}
 	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
 	a.LacksLines = hasDetail(r, faultdetail.Filtered)
 	a.LesserColumns, a.OffersGoal = a.Repair != "" && len(r.Current) > 1, r.Goal != nil && a.Untested == ""
-	onlyBlocker := r.Blocker != nil && len(r.Current) == 0
-	a.NamesHypotheses = (a.Untested == "" || a.Candidates != nil) && !onlyBlocker
+	a.NamesHypotheses = (a.Untested == "" || a.Candidates != nil) && !a.OnlyBlocker
 	return a
 }
 

@@ -42,9 +42,10 @@ func IsTuned(fix answer.Fix) bool {
 
 // Applied returns the fixes of the catalogue that take a fleet from one configuration to another.
 func Applied(from, to *scenario.Fleet) (fixes []answer.Fix) {
+	client := namesOf(to)
 	for _, t := range tunedFixes(from, to) {
 		if t.made {
-			fixes = append(fixes, answer.Describe(namesOf(to), t.id)...)
+			fixes = append(fixes, answer.Describe(client, t.id)...)
 		}
 	}
 	return fixes

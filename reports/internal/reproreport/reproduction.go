@@ -92,7 +92,7 @@ func (p *page) findings() {
 	if r.Blocker != nil {
 		p.blocker(r.Blocker)
 	}
-	if r.Blocker == nil || len(r.Current) > 0 {
+	if !p.a.OnlyBlocker {
 		p.cause()
 		p.fix()
 		p.Blank()
@@ -392,7 +392,7 @@ func difference(d *reproduce.Remaining) string {
 func (p *page) scenario() {
 	r := p.r
 	text := cmp.Or(textfmt.Clean(r.Scenario), "standard output")
-	if len(r.Hypotheses) > 1 && !r.Routine && (r.Blocker == nil || len(r.Current) > 0) {
+	if len(r.Hypotheses) > 1 && !r.Routine && !p.a.OnlyBlocker {
 		text += " (assumes " + string(r.Hypotheses[0].Fault) + ")"
 	}
 	switch {

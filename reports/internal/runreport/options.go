@@ -51,8 +51,11 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			o.add(a, g, i, true)
 		case room == 0, !d.notes && g.Options[i].OtherFault: // without its note, the row would mislead
 			if o.hidden++; g.Options[i].Tempting && option.Effect.Gains() && notable == "" {
-				effect := strings.TrimSuffix(", "+option.Effect.Label(), ", "+answer.Helps.Label())
-				notable = ", such as " + name + " (downtime " + textfmt.PartitionMinutes(option.Downtime) + effect + ")"
+				result := "downtime " + textfmt.PartitionMinutes(option.Downtime)
+				if option.Effect != answer.Helps {
+					result += ", " + option.Effect.Label()
+				}
+				notable = ", such as " + name + " (" + result + ")"
 			}
 		default:
 			room--
