@@ -61,6 +61,9 @@ func (s *story) library(p *process) setting {
 		if l.direct && len(s.clients) == 0 && s.suggestsPollTimeout() { // kafka-go has no poll timeout
 			return setting{"client", "kafka-python-2.0", assumed, "it joins with an old protocol version, and seems to have a poll timeout"}
 		}
+		if l.direct && len(s.clients) == 0 && s.stalls { // kafka-go rejoins in the background
+			return setting{"client", "kafka-python-2.0", assumed, "it joins with an old protocol version, and rejoins only in poll()"}
+		}
 		if l.direct && len(s.clients) == 0 {
 			return setting{"client", "kafka-go", assumed, "it joins with an old protocol version, as kafka-go does"}
 		}

@@ -2,6 +2,7 @@ package reproduce
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/incident"
@@ -57,8 +58,8 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 		a.do, a.note = scenario.Stall, "this stands for a slow assign callback; if every call is slow, set the fleet's on-assign instead"
 	} else if f != nil && f.Detail == incident.DetailWrites && kind == incident.FaultSlow { // the scenario has no records, so it has no commits
 		a.do, a.note = scenario.SlowRevoke, "this stands for an offset commit that fails before the member rejoins"
-	} else if kind == incident.FaultSlow && fleet.client.value == "aiokafka" && !diagnosis.Awaited(f) {
-		a.do, a.note = scenario.Pause, a.note+", which blocks the event loop"
+	} else if kind == incident.FaultSlow && fleet.client.value == "aiokafka" && !diagnosis.LeftByItself(f) {
+		a.do, a.note = scenario.Pause, a.note+blocksEventLoop
 	}
 	const blocks = "BlockRebalanceOnPoll"
 	if a.do == scenario.Stall && fleet.client.value == "franz-go" && fleet.setting(blocks).origin != given {
@@ -76,6 +77,8 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	}
 	return a
 }
+
+const blocksEventLoop = ", which blocks the event loop"
 
 // comesBackByItself reports whether the process outlived its membership.
 func (d *draft) comesBackByItself(l *life) bool {
@@ -162,7 +165,7 @@ func (d *draft) onset(a *act, l, next *life) {
 		a.at, a.aims, a.delay = s.beforePhase(prepared), -1, end-f.duration(sessionTimeout)-s.beforePhase(prepared)
 	case l.end == expired:
 		a.at = d.silentSince(f, l)
-		if slow && f.static && f.profile().Has(maxPollInterval) {
+		if slow && a.do != scenario.Pause && f.static && f.profile().Has(maxPollInterval) {
 			a.at -= f.patience() // a static member stops its heartbeats instead of leaving
 		} else if slow && !f.profile().HandlerSilent {
 			a.at, a.aims = a.at-longPoll, -1
@@ -179,6 +182,8 @@ func (d *draft) onset(a *act, l, next *life) {
 		a.at, a.aims = s.at(prepared)-longPoll, -1
 		if slow && f.profile().OnJava() { // a stall would end in a poll timeout first
 			a.do = scenario.SlowRevoke
+		} else if slow && a.do == scenario.Pause { // its heartbeats went on, so the event loop was running
+			a.do, a.note = scenario.SlowRevoke, strings.TrimSuffix(a.note, blocksEventLoop)
 		}
 		if assigned := s.before(prepared, logs.AssignmentReceived); slow && assigned >= 0 && s.drain() > 0 {
 			a.do, a.at = scenario.SlowRevoke, s.at(assigned)-justTime

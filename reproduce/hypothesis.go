@@ -261,9 +261,9 @@ func (s *story) attachFaults() {
 }
 
 // survives reports whether a run fits the log about as well as the best one. A race can cost a true hypothesis a
-// rebalance or two, but not an eviction. A deployment that lacks the log's long wait does not explain it.
+// rebalance or two, but not an eviction or a stuck rebalance. A deployment has to have the log's shorter waits too.
 func (t *trial) survives(best *trial) bool {
-	if t == nil || t.draft.choices.kind == incident.FaultDeployment && t.score.waits > best.score.waits {
+	if t == nil || t.score.waits > best.score.waits && (t.draft.choices.kind == incident.FaultDeployment || t.lacksStuckRebalance()) {
 		return false
 	}
 	if t != best && t.draft.needsTinyTimeout() {

@@ -232,6 +232,7 @@ func (x *selected) story(faults []incident.Fault, c *choices) *story {
 		s.subscribed = cmp.Or(s.subscribed, partitions)
 	}
 	s.ranked = x.ranked(s.faults, c.kind)
+	s.stalls = slices.ContainsFunc(s.faults, func(f incident.Fault) bool { return c.pick(&f) == incident.FaultSlow })
 	s.vague, s.clients, s.routine = g.ClientView, clients, x.planned()
 	return s
 }

@@ -56,6 +56,7 @@ func (d *draft) configure(f *fleet) {
 		beats.value, beats.why = millis(d.choices.heartbeat), fitsBest
 	}
 	infer(d.patience(f))
+	infer(d.pollInterval(f))
 	if f.consumer {
 		d.configureConsumer(f)
 		return
@@ -108,7 +109,7 @@ func (s setting) duration() time.Duration {
 // application that does not runs from then on. Brokers may print a leave after the join phase that it ended.
 func (s *story) lastAnswer(l *life) time.Duration {
 	joined := s.joinedAt(l)
-	for i := l.until - 1; i > joined; i-- {
+	for i := l.until - 1; i > joined || !l.joins && i >= 0; i-- { // a member that predates the log was in each generation
 		if s.events[i].Kind == logs.Completing && s.at(l.until)-s.at(i) > Within && !s.completesWithout(l, i) {
 			return s.at(i)
 		}

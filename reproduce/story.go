@@ -31,6 +31,7 @@ type story struct {
 	reasons   bool               // rebalances have reasons, as those of brokers since 2.1
 	counts    bool               // generations have numbers of members, as those of brokers since 2.8
 	followUps bool               // a member rejoined for a reason that only Streams gives
+	stalls    bool               // the hypothesis explains a fault by slow processing
 	routine   bool               // graceful deployments and scaling explain the whole log
 	vague     bool               // only clients logged: neither reasons nor numbers of members are known
 

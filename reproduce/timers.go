@@ -215,7 +215,22 @@ func (d *draft) patience(f *fleet) setting {
 	if s.sketch {
 		_, b = d.sketchBounds(f)
 	}
-	for _, l := range lives {
+	return d.fitToStalls(f, key, b, usual)
+}
+
+// pollInterval infers max.poll.interval.ms for a client that has it beside a rebalance timeout, if a stalled member left.
+func (d *draft) pollInterval(f *fleet) setting {
+	stalledAndLeft := func(l *life) bool { return l.end == left && d.fate(l) == incident.FaultSlow }
+	if !f.profile().Has(maxPollInterval) || !slices.ContainsFunc(allLives(f.members), stalledAndLeft) {
+		return setting{}
+	}
+	return d.fitToStalls(f, maxPollInterval, bounds{}, f.profile().Config.MaxPollInterval)
+}
+
+// fitToStalls chooses a timeout within bounds. Each membership that a stall ended limits the poll interval further.
+func (d *draft) fitToStalls(f *fleet, key string, b bounds, usual time.Duration) setting {
+	s := d.story
+	for _, l := range allLives(f.members) {
 		if s.endsInConsumerGroup(l) && d.fate(l) == incident.FaultSlow {
 			boundConsumerPatience(&b, l)
 			continue

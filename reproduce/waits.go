@@ -18,6 +18,14 @@ func (c *comparison) waitsDiffer(until, runEnd time.Duration) bool {
 	return c.phasesDiffer(logs.Preparing, incident.LateJoin, until, runEnd) || c.phasesDiffer(logs.Completing, slack, until, runEnd)
 }
 
+// lacksStuckRebalance reports whether the log has a stuck join phase, and none of the run lasts half as long.
+// The wait for a member ID that librdkafka dropped does not count, because it takes a race that a run rarely repeats.
+func (t *trial) lacksStuckRebalance() bool {
+	logged, simulated := longestPhase(t.observed, logs.Preparing, math.MaxInt64), longestPhase(t.simulated, logs.Preparing, math.MaxInt64)
+	droppedID := slices.ContainsFunc(t.draft.story.lives, func(l *life) bool { return t.draft.overlap(l) > 0 })
+	return logged > incident.DefaultStuckAfter && 2*simulated < logged && !droppedID
+}
+
 // phasesDiffer compares the phases that begin with one kind of moment. A difference of up to slack does not count.
 func (c *comparison) phasesDiffer(phase logs.Kind, slack, until, runEnd time.Duration) bool {
 	want, got := longestPhase(c.observed, phase, math.MaxInt64), longestPhase(c.simulated, phase, until+Within)

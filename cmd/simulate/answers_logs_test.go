@@ -22,6 +22,10 @@ type reproduceAnswer struct {
 		Evidence         string
 		Handler          bool `json:"slow_handler"`
 	}
+	Hypotheses []struct {
+		Fault string
+		Fits  bool
+	}
 	Blocker *struct{ Cause string }
 	Fixes   []struct {
 		ID, Effect string
@@ -151,6 +155,17 @@ func (c *answerCase) logsNameTheCause() {
 	}
 }
 
+// rejectsCause reports whether reproduce tested a planted cause, and found that only other faults fit the log.
+func (c *answerCase) rejectsCause() bool {
+	var tested, fitting []string
+	for _, h := range c.repro.Hypotheses {
+		if tested = append(tested, h.Fault); h.Fits {
+			fitting = append(fitting, h.Fault)
+		}
+	}
+	return c.planted(tested) && !c.planted(fitting)
+}
+
 var rolloutStep = regexp.MustCompile(`rolling restart|Full stop`)
 
 func (c *answerCase) reproduceNamesTheCause() {
@@ -169,6 +184,9 @@ func (c *answerCase) reproduceNamesTheCause() {
 		if listed = append(listed, kinds...); len(cause.Faults) == 1 && !c.happened(cause.Faults) {
 			c.broke("5 reproduce states another cause", "%s: %s", cause.Faults[0], cause.Evidence)
 		}
+	}
+	if c.rejectsCause() {
+		c.broke("5 reproduce rejects the cause", "%+v", c.repro.Hypotheses)
 	}
 	for _, fix := range c.repro.Fixes { // the shortest report has only the first note
 		if fix.ID == "cooperative" && (len(fix.Notes) == 0 || !rolloutStep.MatchString(fix.Notes[0])) {

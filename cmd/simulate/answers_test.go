@@ -241,7 +241,14 @@ func (c *answerCase) readLog() {
 	save(c.t, log, lines)
 	save(c.t, late, withQuietHours(lines, c.Calm))
 	c.analysis, c.lateAnalysis = c.analyze("analyze", log), c.analyze("late", late)
-	args := []string{"reproduce", log, "--format", "json", "--budget", "24", "-o", filepath.Join(c.dir, "reproduced.toml")}
+	if c.reproduce(log, "--budget", "24"); c.rejectsCause() { // so short a search can miss a fit
+		c.reproduce(log)
+	}
+}
+
+func (c *answerCase) reproduce(log string, flags ...string) {
+	c.repro = reproduceAnswer{}
+	args := append([]string{"reproduce", log, "--format", "json", "-o", filepath.Join(c.t.TempDir(), "reproduced.toml")}, flags...)
 	if c.seed%2 == 0 {
 		args = append(args, "--client", c.Client)
 	}

@@ -220,7 +220,7 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	} else if firstDetail(r) == faultdetail.LateRejoin && r.Batch > 0 && try >= 0 {
 		all = append(all, "A slow revoke callback fits these logs as well as long batches. If a thread dump shows one, "+
 			answer.Clause(clientOf(r), answer.ShortenCallback)+".")
-	} else if busy >= 0 && (busy == try || slowComesFirst(r)) {
+	} else if busy >= 0 && (busy == try || slowComesFirst(r) || len(r.Current) == 1) {
 		others := "a blocked call"
 		if mayBeCallback(r) {
 			others += " or a revoke callback"

@@ -244,6 +244,9 @@ func (d *diagnoser) offerFailingConsumers(e *finding.Explanation) {
 }
 
 // Awaited reports whether aiokafka left by itself, which shows that its event loop was running. f may be nil.
-func Awaited(f *incident.Fault) bool {
-	return f != nil && f.Library == logs.Aiokafka && (f.Symptom == incident.SymptomPollTimeout || f.Symptom == incident.SymptomLeft)
+func Awaited(f *incident.Fault) bool { return LeftByItself(f) && f.Library == logs.Aiokafka }
+
+// LeftByItself reports whether the member ended its own membership. f may be nil.
+func LeftByItself(f *incident.Fault) bool {
+	return f != nil && (f.Symptom == incident.SymptomPollTimeout || f.Symptom == incident.SymptomLeft)
 }

@@ -131,7 +131,8 @@ func (z *sizer) fewerRecords() Proposal {
 	if LimitsBytes(z.fleet) {
 		p.Title, p.Cost = "batches of "+metrics.Plural(n, "record"), "kafkajs limits bytes, so set maxBytesPerPartition from your record size."
 	}
-	return when(batchWithMargin(s, z.fleet, n) < current && current > most, p)
+	sizeMatters := z.fleet.Plan.PerRecord.Quantile(Extreme) > 0
+	return when(sizeMatters && batchWithMargin(s, z.fleet, n) < current && current > most, p)
 }
 
 // losesReserve reports whether a fleet keeps up with one process down, but no longer does with smaller batches.

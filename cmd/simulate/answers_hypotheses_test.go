@@ -1,0 +1,77 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// A crash loop limits the session timeout, so a pause cannot have held the rebalance for minutes.
+func TestAHypothesisWithoutTheStuckRebalanceRatesNoFix(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"35m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"100/s\" }]",
+		fleetOf("java-3.9", 5, "0s", false)+"\nper-record = \"6ms\"",
+		eventAt("5m", "stall", `who = "app-1"`, `for = "4m"`)+eventAt("330s", "scale", `who = "app"`, "to = 6")+
+			eventAt("18m", "crash-loop", `who = "app-4"`, `up = "70s"`, `down = "15s"`, `until = "25m"`))
+
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+
+	wantAll(t, screen, "The runs of the other candidates differ from the log")
+	wantNone(t, screen, "If pause", "If network")
+}
+
+// The true cause has to fit its own log, or the report tests no fix for it.
+func TestSlowProcessingFitsItsOwnLog(t *testing.T) {
+	whole := func(log string) string { return log }
+	for name, c := range map[string]struct {
+		client, fault string
+		static, named bool
+		cut           func(log string) string
+	}{
+		"an old client is not kafka-go":    {client: "kafka-python-2.0", fault: "stall", cut: whole},
+		"aiokafka leaves by itself":        {client: "aiokafka", fault: "stall", named: true, cut: whole},
+		"static aiokafka expires":          {client: "aiokafka", fault: "stall", static: true, named: true, cut: whole},
+		"aiokafka awaits in its callback":  {client: "aiokafka", fault: "slow-revoke", named: true, cut: whole},
+		"the log begins after the startup": {client: "librdkafka", fault: "stall", named: true, cut: afterStartup},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			for seed := range testenv.Scale[uint64](1, 5) {
+				draw := rand.New(rand.NewPCG(seed, 94))
+				events := eventAt("2m", c.fault, `who = "app-3"`, fmt.Sprintf(`for = "%ds"`, 90+draw.IntN(30)))
+				if c.fault == "slow-revoke" {
+					events += eventAt("130s", "scale", `who = "app"`, "to = 7")
+				} else if !c.static {
+					events += eventAt("320s", c.fault, `who = "app-2"`, fmt.Sprintf(`for = "%ds"`, 90+draw.IntN(30)))
+				}
+				saveLog(t, "duration = \"10m\"\ntopic = [{ name = \"t\", partitions = 12 }]",
+					fleetOf(c.client, 4+draw.IntN(3), "0s", c.static)+"\nconfig.max.poll.interval.ms = 60000", events)
+				log, err := os.ReadFile("server.log")
+				if err != nil {
+					t.Fatal(err)
+				}
+				save(t, "server.log", c.cut(string(log)))
+				args := []string{"reproduce", "server.log", "-o", t.TempDir() + "/incident.toml", "--assume", "slow-processing"}
+				if c.named {
+					args = append(args, "--client", c.client)
+				}
+
+				wantAll(t, flatOutput(args...), "Reasons and evictions match")
+			}
+		})
+	}
+}
+
+func TestABatchSizeIsNoFixWithoutATimePerRecord(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(8), fleetOf("aiokafka", 5, "0s", false)+"\nconfig.max.poll.interval.ms = 60000",
+		eventAt("2m", "stall", `who = "app-3"`, `for = "99s"`))
+
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--client", "aiokafka", "--verbose")
+
+	wantAll(t, screen, "shorter batches")
+	wantNone(t, screen, "max.poll.records=")
+}
