@@ -147,7 +147,7 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 			}
 		case guess != nil:
 		case check.Name != safety.WholeScenario:
-			a.Cured, named = appendNew(a.Cured, check.Name), named || !check.Floor
+			a.Cured, named = appendNew(a.Cured, check.Name), named || !check.Floor && s.standsForCause(check)
 		case !named: // the script needs more than the floor, so it is the first reason
 			a.Cured = slices.Insert(a.Cured, 0, check.Name)
 			runs := s.faults.Sample(ctx, check.Fault, check.Runs)
@@ -156,6 +156,14 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 			a.OnlyErrors, a.OnlyOverruns = !evicts && fails, !evicts && !fails
 		}
 	}
+}
+
+// standsForCause reports whether the fault of a check lasts as long as the one that evicts healthy members in the script, if any.
+func (s *Search) standsForCause(check safety.Check) bool {
+	if s.cause == nil || s.cause.Blame.HealthyEvictions == 0 {
+		return true
+	}
+	return answer.WithMargin(check.Scenario.Events[0].For.A) >= s.cause.Blame.Longest
 }
 
 // givesUpID reports whether a network fault or failover of the scenario costs a member its ID, and not only its session.

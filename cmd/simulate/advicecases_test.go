@@ -127,7 +127,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			strings.Replace(rollout, "2m", "1m", 1), "run", `Fix Use a StatefulSet.*dynamic membership [\d. ]+helps`,
 		},
 		{"a crash loop pays for no longer session", kip848 + "pod = {}", loopAndPause, "tune", `^FIX THE CAUSE.*no safe change.*Cause Crash`},
-		{"a pause rules out a shorter session", kip848 + "pod = {}", loopAndPause, "run", `Fix Find why the process died \([^)]*\)\. (Option|Without|--verbose)`},
+		{"a pause rules out a shorter session", kip848 + "pod = {}", loopAndPause, "run", `Fix Find why the process died \([^)]*\)\. Shorten the pauses \([^)]*\)\. Option`},
 		{"tune lets Streams leave on close", "client = \"streams\"\npod = {}", rollout, "tune", `^RECOMMENDED.*LEAVE_GROUP`},
 		{
 			"an application that closes its other consumers", "client = \"spring\"\nconfig.concurrency = 2\npod.liveness.poll-within = \"30s\"",

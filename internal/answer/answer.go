@@ -111,6 +111,7 @@ type Finding struct {
 	Fixes   []Fix  // the best first
 
 	Unrecovered bool   // of an outage: it has not ended when the run does
+	OtherFix    string // of a root cause: see Group.OtherFix
 	OtherLoop   string // of a root cause: a crash loop that ranks below it, in brief
 	Gain        string // of a search: what its change gives, if the headline is about the cause
 	Unsafe      string // of a search: the faults that still evict healthy members, and why
@@ -134,6 +135,7 @@ type Blame struct {
 	Downtime         time.Duration
 	During           Fault         // what made a liveness probe fail; "" for other faults
 	Futile           time.Duration // partition-time that counts as consumption, but made no progress
+	Longest          time.Duration // of its occurrences
 	HealthyEvictions int
 	Blocking         bool // a rebalance was stuck on it
 	Stale            bool // a member stayed in the group after its process had exited
@@ -168,6 +170,7 @@ type Group struct {
 	Impact   string
 	Also     string // the other findings and remarks, in brief
 	Others   string // only the names of the other faults
+	OtherFix string // a sentence with the first fix for the worst of them, or ""
 	Try      int    // the index of the simulated option to try, or -1
 	Next     int    // Try, or else the index of a trade-off that avoids healthy evictions or fatal errors, or -1
 	Options  []Option

@@ -55,6 +55,7 @@ type Case struct {
 	Reverses         bool // the autoscaler added consumers soon after it had removed some
 	OnlyWakes        bool // it added a consumer only to a group that it had scaled to zero
 	ScalesBelowLoad  bool // the autoscaler's minimum cannot carry the steady load
+	Staggered        bool // a StatefulSet replaces one pod at a time, and waits until it is ready
 	InCallbacks      bool // most of its downtime passed in callbacks, of which none is long enough to be a fault
 	StopsOthers      bool // it was costly because its rebalances took the partitions of running members away
 }
@@ -159,7 +160,7 @@ func (c Case) faultFixes() []FixID {
 		add(leavesStale && c.StaysOnClose, LeaveOnClose)
 		add(returns && !c.Stateful, Static)
 		add(leavesStale && !c.StaysOnClose, LowerSession)
-		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && !c.StopsOthers && !c.InCallbacks, StaggerRollout)
+		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && !c.StopsOthers && !c.InCallbacks && !c.Staggered, StaggerRollout)
 		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && c.StopsOthers, Cooperative)
 		add(c.InCallbacks, ShortenCallback)
 		add(!c.SessionExpired && c.Fault == Scaling && !c.Autoscaled, ScaleInSteps)

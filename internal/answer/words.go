@@ -26,6 +26,14 @@ func Sentences(fixes ...Fix) string {
 	return strings.Join(sentences, " ")
 }
 
+// ForFault writes a fix as a sentence that names its fault, beside the fixes for another one.
+func ForFault(b *Blame, fix Fix) string {
+	if strings.Contains(fix.Change, b.Name()) {
+		return fix.Change + "."
+	}
+	return "For the " + b.Name() + ", " + fix.clause() + "."
+}
+
 // isAlternative reports whether a fix undoes the one before it.
 func isAlternative(fix, before FixID) bool {
 	return fix == Dynamic && ExcludesDynamic(before) || fix == LeaveOnClose && before == Static || fix == Static && before == LeaveOnClose

@@ -144,6 +144,7 @@ func (f *Fault) RollingExits() (n int) {
 // Blame summarises the fault for a finding.
 func (f *Fault) Blame() *answer.Blame {
 	b := &answer.Blame{Fault: f.Kind, During: f.Worst().During, Downtime: f.Downtime, Futile: f.futile, Blocking: len(f.Waits) > 0}
+	b.Longest = f.Longest()
 	b.Stale = f.Kind.Exits() && (!f.Kind.Planned() || len(f.Removals) > 0)
 	b.Rolling = f.Kind == answer.Crash && f.RollingExits() == len(f.Occurrences)
 	seen := map[string]bool{"": true}

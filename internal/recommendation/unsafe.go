@@ -44,6 +44,8 @@ func whyIncurable(a *safety.Assessment) (why string, rejected bool) {
 		return "The client gives up its member ID, or does not reach the new coordinator in time.", false
 	case a.GivesUpID:
 		return "The client gives up its member ID when it cannot reconnect, whatever the session timeout.", false
+	case a.AboveLimit > 0:
+		return "The brokers refuse a session timeout that outlasts the fault.", false
 	case a.Capped:
 		return "A session timeout that outlasts the fault would delay every failover.", true
 	case a.Cause != nil && a.Cause.Besides != "":

@@ -233,6 +233,7 @@ func (x Subject) Case() answer.Case {
 		c.ProbedInBoot = fault.Kind == answer.LivenessProbe && worst.During == "" && probedInBoot(f) && !failsLater
 		costlyChange := fault.Kind.Planned() && fault.Kind != answer.Startup && !fault.Routine
 		c.InCallbacks = costlyChange && CallbackTime(f) > 2*quick && 2*fault.InCallbacks > fault.Downtime
+		c.Staggered = f.Pod != nil && f.Pod.Readiness > 0 && worst.Verb == string(scenario.Rollout) && !x.Scenario.IsDeployment(f)
 		c.SilentHandler = SilentInStall(f)
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/harm"
 	"simulate/internal/progress"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -105,6 +106,14 @@ func Replicate(ctx context.Context, l Loaded) (Runs, error) {
 	return r, nil
 }
 
+// shownDowntime is the downtime that a report states. It includes the startup only if that went wrong.
+func shownDowntime(g *metrics.Group) time.Duration {
+	if !g.Assigned || harm.StuckAtStartup(g) {
+		return g.Downtime + g.StartupDowntime
+	}
+	return g.Downtime
+}
+
 // overview runs a scenario for Replicate.
 func (l Loaded) overview(ctx context.Context) *replicated {
 	report, fold, err := RunUnjudged(ctx, l)
@@ -119,7 +128,7 @@ func (l Loaded) overview(ctx context.Context) *replicated {
 		name := report.Summary.Groups[i].Name
 		r.fatal += len(report.Summary.Groups[i].FatalErrors())
 		r.evicted += report.Summary.Groups[i].HealthyEvictions()
-		r.downtime += report.Summary.Groups[i].Downtime + report.Summary.Groups[i].StartupDowntime
+		r.downtime += shownDowntime(&report.Summary.Groups[i])
 		g := overviewed{name: name}
 		for _, q := range overviewOf(l.Scenario) {
 			q.Subject = name

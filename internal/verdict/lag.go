@@ -27,9 +27,6 @@ const (
 // consumers counts those of a group's only fleet at the end, including any that a fault keeps out of the group.
 func (g *group) consumers() int {
 	removes := func(f *harm.Fault) bool {
-		if f.Kind == answer.SlowBatch && g.Members == 0 { // batches that emptied the group need their own fix first
-			return false
-		}
 		interrupts := !f.Kind.Exits() || f.Kind == answer.CrashLoop
 		return interrupts && len(f.Removals) > 0 || f.Kind == answer.LivenessProbe
 	}

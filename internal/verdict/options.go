@@ -20,7 +20,9 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 				// A change to the application removes the fault itself, even if its gain varies with the timing.
 				actsOnFault := !o.Setting || o.ID == answer.LowerTasksDelay // that delay is the outage
 				removesFault := o.Removal || actsOnFault && o.Effect == answer.Unreliable && 2*o.Downtime < advice.Current.Downtime
-				return o.ID == fix.ID && !removesFault && !o.Effect.Gains()
+				// Whether a probe kills a booting pod is chance, so one run can show little gain.
+				letsPodsBoot := (o.ID == answer.DelayProbe || o.ID == answer.LongerStartupProbe) && o.Effect != answer.Harmful
+				return o.ID == fix.ID && !removesFault && !letsPodsBoot && !o.Effect.Gains()
 			})
 		})
 	}

@@ -64,9 +64,15 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	if keptFromForming := !g.Assigned && lead.Blame != nil; !blamed && !keptFromForming || lead.Level == answer.Good {
 		return nil
 	}
-	if during := lead.Blame.During; during != "" && a.Others != "" { // it is part of the cause
-		isCause := func(f answer.Finding) bool { return f.Blame != nil && f.Blame.Fault == during }
-		a.Others = otherFaults(slices.DeleteFunc(slices.Clone(a.Findings), isCause))
+	if a.Others != "" {
+		// What made a probe fail is part of the cause, and tune has a headline of its own for an overload.
+		a.Findings = append([]answer.Finding{*lead}, slices.DeleteFunc(slices.Clone(a.Findings[1:]), func(f answer.Finding) bool {
+			return f.Blame != nil && (f.Blame.Fault == lead.Blame.During || f.Blame.Fault == answer.Overload && g.exceedsCapacity())
+		})...)
+		for i := range a.Findings {
+			a.Findings[i].Fixes = slices.DeleteFunc(slices.Clone(a.Findings[i].Fixes), remedy.IsTuned)
+		}
+		a.Others, lead.OtherFix = otherFaults(a.Findings), otherFix(a.Findings)
 	}
 	lead.Fixes, lead.Besides = slices.DeleteFunc(lead.Fixes, remedy.IsTuned), a.Others
 	shown := 1
@@ -154,7 +160,9 @@ func (g *group) answer(alerted bool) answer.Group {
 	if probe != nil && (probe.Level == answer.Bad || len(findings) > 0) {
 		findings, probe = append(found(probe), findings...), nil
 	}
-	if !g.has(metrics.ViciousCircle) && !slices.ContainsFunc(g.faults, g.repeatsBatches) { // a loop commits nothing, which is worse and has a fix of its own
+	// A loop commits nothing, and nor does a group that its batches have emptied. That is worse, and has a fix of its own.
+	stopsProgress := func(f *harm.Fault) bool { return g.repeatsBatches(f) || f.Kind == answer.SlowBatch && g.Members == 0 }
+	if !g.has(metrics.ViciousCircle) && !slices.ContainsFunc(g.faults, stopsProgress) {
 		findings, overloaded = append(findings, found(overloaded)...), nil
 	}
 	var byHarm, excused []answer.Finding
@@ -200,6 +208,7 @@ func (g *group) answer(alerted bool) answer.Group {
 		g.weigh(&a, advice)
 		a.Options = relate(advice, findings[0].Blame, a.Try)
 	}
+	a.OtherFix = otherFix(findings)
 	if g.Assigned {
 		a.Impact = g.impact(findings[0].Blame)
 	}
@@ -264,6 +273,31 @@ func otherFaults(findings []answer.Finding) string {
 		}
 	}
 	return strings.Join(names, "; ")
+}
+
+// otherFix returns the first fix for the worst of the other faults, unless the first finding has it too.
+func otherFix(findings []answer.Finding) string {
+	lead := &findings[0]
+	for _, f := range findings[1:] {
+		if f.Blame == nil || f.Blame.Fault == answer.Unknown || f.Blame.Guessed || f.Level == answer.Good || len(f.Fixes) == 0 {
+			continue
+		}
+		if matters(f.Blame, lead.Blame) && !lead.Advises(f.Fixes[0].ID) {
+			return answer.ForFault(f.Blame, f.Fixes[0])
+		}
+	}
+	return ""
+}
+
+// matters reports whether a fault needs a fix of its own beside the cause, which may be nil. A mere trigger does not,
+// and nor does a planned change that leaves no stale member.
+func matters(other, cause *answer.Blame) bool {
+	if planned := other.Fault.Planned() && !other.Stale; planned || cause == nil {
+		return !planned
+	}
+	recurs := slices.Contains([]answer.Fault{answer.LivenessProbe, answer.CrashLoop, answer.Overload}, other.Fault)
+	harms := other.HealthyEvictions > 0 || 10*(other.Downtime+other.Futile) > cause.Downtime+cause.Futile
+	return (recurs || harms) && !cause.IsAmong([]answer.Fault{other.Fault})
 }
 
 func nonEmpty(texts ...string) []string {

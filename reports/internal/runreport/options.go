@@ -38,6 +38,8 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		room--
 	}
 	for i, option := range a.Options {
+		leads := g.Next < 0 && len(o.Table.Rows) == 0 // the first row has to say why it is not advised
+		needsNote := g.Options[i].OtherFault || option.Effect == answer.Undecided && !leads && !g.Options[i].Tempting
 		switch name := textfmt.Clean(option.Name); {
 		case option.Removal && !option.Effect.Gains(): // more harm without a fault is only the timing of the others
 		case option.Removal:
@@ -49,7 +51,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			useless = append(useless, name)
 		case i == g.Next:
 			o.add(a, g, i, true)
-		case room == 0, !d.notes && g.Options[i].OtherFault: // without its note, the row would mislead
+		case room == 0, !d.notes && needsNote: // without its note, the row would mislead
 			if o.hidden++; g.Options[i].Tempting && option.Effect.Gains() && notable == "" {
 				result := "downtime " + textfmt.PartitionMinutes(option.Downtime)
 				if option.Effect != answer.Helps {
@@ -59,7 +61,6 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			}
 		default:
 			room--
-			leads := g.Next < 0 && len(o.Table.Rows) == 0 // the first row has to say why it is not advised
 			o.add(a, g, i, d.notes || g.Options[i].HiddenHarm || option.Effect.Gains() && (leads || g.Options[i].Tempting))
 		}
 	}

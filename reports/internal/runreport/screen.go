@@ -24,6 +24,7 @@ type detail struct {
 	fixes, options int
 	notes          bool // on the options that are not the one to try
 	also           bool
+	onlyCause      bool // no fix for another fault
 	screen         bool // no details follow, and the next command has the changes to try
 }
 
@@ -38,6 +39,7 @@ var (
 		{fixes: 1, options: 3, also: true},
 		{fixes: 1, options: 2},
 		{fixes: 1, options: 1},
+		{fixes: 1, options: 1, onlyCause: true},
 	}
 )
 

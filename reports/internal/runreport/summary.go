@@ -41,6 +41,9 @@ func (d detail) summaries(r *runner.Report, a answer.Run) []summary {
 		if s.Fix, s.Also = answer.Sentences(fixes[:min(d.fixes, len(fixes))]...), g.Others; d.also {
 			s.Also = g.Also
 		}
+		if !d.onlyCause {
+			s.Fix = strings.TrimSpace(s.Fix + " " + g.OtherFix)
+		}
 		if n == 0 && a.Risks != nil {
 			s.Risk = a.Risks[0]
 		}

@@ -77,7 +77,7 @@ func cause(a *safety.Assessment) string {
 	if f.Besides != "" {
 		text += " Also: " + f.Besides + "."
 	}
-	return text
+	return strings.TrimSpace(text + " " + f.OtherFix)
 }
 
 // better states the option to try before any change of the settings.
