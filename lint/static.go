@@ -44,8 +44,13 @@ func leaves(e *scenario.Event, f *scenario.Fleet) bool {
 	return e.Close.Operation == consumers.LeaveGroup
 }
 
-// deploysWithoutLeaving reports whether a deployment replaces dynamic members of a group that send no LeaveGroup.
-func (v *view) deploysWithoutLeaving(group string) (found bool) {
+// stopsWithoutLeaving reports whether a deployment or a scale-down stops dynamic members of a group that send no LeaveGroup.
+func (v *view) stopsWithoutLeaving(group string) (found bool) {
+	for i := range v.Fleets {
+		f := &v.Fleets[i]
+		scalesDown := func(e scenario.Event) bool { return e.Do == scenario.Scale && e.To < f.Count }
+		found = found || f.Plan.Group == group && !f.Static && !leavesOnClose(f) && v.happensTo(f, scalesDown)
+	}
 	v.eachRestart(func(_ int, e *scenario.Event, f running) {
 		deploys := e.Do == scenario.RollingRestart || e.Do == scenario.Rollout
 		found = found || deploys && f.Plan.Group == group && !f.Static && !leaves(e, f.Fleet)

@@ -280,7 +280,7 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if p.Config.ConsumerProtocol {
 		instead = strings.Replace(instead, "the session timeout", "the group's "+keyOf(p, sessionTimeout), 1)
 	}
-	crashes, hangs, stays := v.crashes(p.Group), v.hangsWhileStatic(p.Group), v.deploysWithoutLeaving(p.Group)
+	crashes, hangs, stays := v.crashes(p.Group), v.hangsWhileStatic(p.Group), v.stopsWithoutLeaving(p.Group)
 	loops := func(e scenario.Event) bool {
 		return e.Do == scenario.CrashLoop || kills(&e) && e.Every != nil && e.PerDay == 0
 	}
@@ -288,7 +288,7 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	case crashes && slices.ContainsFunc(v.Events, loops):
 		instead = "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead
 	case stays:
-		instead = "make the consumers leave the group on shutdown first, because a longer session timeout prolongs each restart. Then " + instead
+		instead = "make the consumers leave the group on shutdown first, because a longer session timeout prolongs each restart and scale-down. Then " + instead
 	case crashes:
 		instead += "; a longer session timeout also prolongs each crash in this scenario"
 	case hangs:

@@ -146,7 +146,9 @@ func (d *draft) onset(a *act, l, next *life) {
 	case l.absent():
 		a.at, a.aims = end-l.fault.For-longPoll, -1
 	case l.end == replaced && (l.consumer || l.until == 0): // it left before the log began
-		a.at, a.aims = -assumedRestart, -1
+		if a.at, a.aims = -assumedRestart, -1; slow {
+			a.at -= f.patience()
+		}
 	case l.end == replaced:
 		a.at, a.aims = end-min(assumedRestart, (end-s.at(l.active))/2), -1
 		if l.fault != nil && l.fault.At < l.fault.Until {

@@ -28,12 +28,16 @@ func TestSlowProcessingFitsItsOwnLog(t *testing.T) {
 	whole := func(log string) string { return log }
 	for name, c := range map[string]struct {
 		client, fault string
+		config        string
 		static, named bool
 		cut           func(log string) string
 	}{
-		"an old client is not kafka-go":    {client: "kafka-python-2.0", fault: "stall", cut: whole},
-		"aiokafka leaves by itself":        {client: "aiokafka", fault: "stall", named: true, cut: whole},
-		"static aiokafka expires":          {client: "aiokafka", fault: "stall", static: true, named: true, cut: whole},
+		"an old client is not kafka-go": {client: "kafka-python-2.0", fault: "stall", cut: whole},
+		"aiokafka leaves by itself":     {client: "aiokafka", fault: "stall", named: true, cut: whole},
+		"static aiokafka expires":       {client: "aiokafka", fault: "stall", static: true, named: true, cut: whole},
+		"the log begins with a static rejoin": {
+			client: "java", fault: "stall", config: "\nconfig.session.timeout.ms = 90000", static: true, cut: afterStartup,
+		},
 		"aiokafka awaits in its callback":  {client: "aiokafka", fault: "slow-revoke", named: true, cut: whole},
 		"the log begins after the startup": {client: "librdkafka", fault: "stall", named: true, cut: afterStartup},
 	} {
@@ -48,7 +52,7 @@ func TestSlowProcessingFitsItsOwnLog(t *testing.T) {
 					events += eventAt("320s", c.fault, `who = "app-2"`, fmt.Sprintf(`for = "%ds"`, 90+draw.IntN(30)))
 				}
 				saveLog(t, "duration = \"10m\"\ntopic = [{ name = \"t\", partitions = 12 }]",
-					fleetOf(c.client, 4+draw.IntN(3), "0s", c.static)+"\nconfig.max.poll.interval.ms = 60000", events)
+					fleetOf(c.client, 4+draw.IntN(3), "0s", c.static)+"\nconfig.max.poll.interval.ms = 60000"+c.config, events)
 				log, err := os.ReadFile("server.log")
 				if err != nil {
 					t.Fatal(err)

@@ -69,8 +69,8 @@ func TestRunNamesAnOverloadBehindAnEmptiedGroup(t *testing.T) {
 
 func TestAnUndecidedOptionHasItsReason(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(25), fleetOf("librdkafka", 4, "5s", false)+"\npod.kind = \"deployment\"",
-		eventAt("5m", "crash-loop", `who = "app-3"`, `up = "60s"`, `down = "10s"`, `until = "15m"`))
+	saveApp(t, underLoad(25), fleetOf("librdkafka", 4, "3s", false)+"\nper-record = \"5ms\"\npod.kind = \"deployment\"",
+		eventAt("5m", "kill", `who = "app-3"`, `every = "150s"`, "times = 6", `cause = "out-of-memory"`))
 
 	screen := screenOf(t, "run", "app.toml")
 
@@ -111,4 +111,35 @@ func TestTuneSaysWhichEvictionsItsChangePrevents(t *testing.T) {
 		wantAll(t, screen, c.want)
 		wantNone(t, screen, c.not)
 	}
+}
+
+func TestRunSaysWhenARepeatedFaultBegan(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for do, verb := range map[string]string{"stall": "stalled", "pause": "paused"} {
+		saveApp(t, underLoad(25), fleetOf("kafkajs", 3, "1s", false),
+			eventAt("4m", do, `who = "app-1"`, `for = "40s"`)+eventAt("12m", do, `who = "app-1"`, `for = "2m"`)+
+				eventAt("11m59s", "scale", `who = "app"`, "to = 4"))
+
+		wantAll(t, screenOf(t, "run", "app.toml"), "In all, app-1 "+verb+" twice, first at 4m00s")
+	}
+}
+
+func TestLintSetsNoLongerSessionBesideAScaleDownWithoutLeaving(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for client, want := range map[string]string{"streams": "leave the group on shutdown first", "java": "--set fleet.app.config.session"} {
+		saveApp(t, underLoad(10), fleetOf(client, 4, "1s", false)+"\nconfig.session.timeout.ms = 15000",
+			eventAt("3m", "scale", `who = "app"`, "to = 3"))
+
+		wantAll(t, flatOutput("lint", "app.toml"), want)
+	}
+}
+
+func TestTuneSaysBesideItsSnippetThatAHostNameCanChange(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(25), fleetOf("aiokafka", 4, "0s", false)+"\nper-record = \"5ms\"",
+		eventAt("4m", "pause", `who = "app-4"`, `for = "25s"`, `every = "3m"`, "times = 2")+
+			eventAt("15m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "30s"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), `not in a Deployment group_instance_id=os.environ["HOSTNAME"]`)
 }

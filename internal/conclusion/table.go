@@ -89,6 +89,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.SlowShutdown {
 			row.Title = "the listener returns in time"
 		}
+		if assumesBusy(r, f) && f.Guess != "" && n == a.Try {
+			row.Title = "shorter batches, if busy"
+		}
 		if f.ID == string(answer.ShortenBatches) && firstDetail(r) == faultdetail.Blocked {
 			row.Title = "the call returns in time"
 		}

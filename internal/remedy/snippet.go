@@ -89,7 +89,9 @@ func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines 
 			rest = append(rest, c)
 			continue
 		case c.Key == "fleet."+f.Name+".static" && f.Static:
-			name, value = s.instance[0], s.instance[1]
+			if name, value = s.instance[0], s.instance[1]; strings.Contains(value, "HOSTNAME") {
+				lines = append(lines, s.comment("HOSTNAME is stable in a StatefulSet, but not in a Deployment"))
+			}
 		case isConfig && slices.ContainsFunc(profile.Adds, func(o consumers.Option) bool { return o.Key == key }):
 			own := frameworkLines(profile, &s, key, value)
 			if lines = append(lines, own...); own == nil {
@@ -97,11 +99,7 @@ func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines 
 			}
 			continue
 		case c.Key == "fleet."+f.Name+".static":
-			comment := "# "
-			if s.goTimes {
-				comment = "// "
-			}
-			lines = append(lines, comment+"Remove "+s.instance[0])
+			lines = append(lines, s.comment("Remove "+s.instance[0]))
 			continue
 		case isConfig && key == protocolKey && profile.Name == "franz-go":
 			line := "// Remove " + franzOptIn
@@ -130,6 +128,13 @@ func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines 
 		lines = append(lines, strings.Split(fmt.Sprintf(s.line, name, value), "\n")...)
 	}
 	return s.where, lines, rest
+}
+
+func (s *syntax) comment(text string) string {
+	if s.goTimes {
+		return "// " + text
+	}
+	return "# " + text
 }
 
 func (s *syntax) assignorList(names []string) string {

@@ -278,8 +278,16 @@ func stillBusy(o *harm.Occurrence) string {
 func recurrence(fault *harm.Fault) string {
 	members := fault.Blame().Members
 	verb := map[answer.Fault]string{answer.Crash: " crashed ", answer.Stall: " stalled "}[fault.Kind]
+	if fault.Kind == answer.Pause && fault.Worst().Verb != "" { // random pauses are too many to count
+		verb = " paused "
+	}
+	apart := func(o *harm.Occurrence) bool { return o.At.Sub(fault.Worst().At).Abs() > harm.Noticeable }
 	if n := len(fault.Occurrences); verb != "" && len(members) == 1 && n > 1 {
-		return "In all, " + textfmt.Short(members[0]) + verb + metrics.Times(n) + "."
+		onset := ""
+		if first := earliest(fault); apart(first) && fault.Kind != answer.Crash { // the cause describes the worst one
+			onset = ", first at " + at(first.At)
+		}
+		return "In all, " + textfmt.Short(members[0]) + verb + metrics.Times(n) + onset + "."
 	}
 	if len(members) < 2 || fault.Kind.Planned() {
 		return ""
@@ -287,7 +295,6 @@ func recurrence(fault *harm.Fault) string {
 	for i, who := range members {
 		members[i] = textfmt.Short(who)
 	}
-	apart := func(o *harm.Occurrence) bool { return o.At.Sub(fault.Worst().At).Abs() > harm.Noticeable }
 	if fault.Kind == answer.Stall && len(members) > 2 && !slices.ContainsFunc(fault.Occurrences, apart) {
 		return textfmt.Listed(members) + " stalled together, so check what they share."
 	}
