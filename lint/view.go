@@ -281,12 +281,15 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 		instead = strings.Replace(instead, "the session timeout", "the group's "+keyOf(p, sessionTimeout), 1)
 	}
 	crashes, hangs, stays := v.crashes(p.Group), v.hangsWhileStatic(p.Group), v.stopsWithoutLeaving(p.Group)
+	blocks := v.prolongsCallback(p, d)
 	loops := func(e scenario.Event) bool {
 		return e.Do == scenario.CrashLoop || kills(&e) && e.Every != nil && e.PerDay == 0
 	}
 	switch {
 	case crashes && slices.ContainsFunc(v.Events, loops):
 		instead = "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead
+	case blocks:
+		instead = "shorten the revoke callback first, because the group waits for it as long as the session timeout. Then " + instead
 	case stays:
 		instead = "make the consumers leave the group on shutdown first, because a longer session timeout prolongs each restart and scale-down. Then " + instead
 	case crashes:
@@ -304,7 +307,7 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if most := v.Broker.MaxSessionTimeout; !p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
 	}
-	if instead += remedy.JoinCost(p, d); crashes || hangs || stays {
+	if instead += remedy.JoinCost(p, d); crashes || hangs || stays || blocks {
 		return cure{instead: instead}
 	}
 	if p.Config.ConsumerProtocol {
@@ -329,6 +332,17 @@ func (v *view) hangsWhileStatic(group string) bool {
 		return f.Static && c.MaxPollInterval > 0 && v.happensTo(f, func(e scenario.Event) bool {
 			return e.Do == scenario.Stall && rare(e.For) > c.MaxPollInterval+c.SessionTimeout
 		})
+	})
+}
+
+// prolongsCallback reports whether a longer session timeout also raises the rebalance timeout, and a revoke callback of the
+// group outlasts that.
+func (v *view) prolongsCallback(p *consumers.Plan, session time.Duration) bool {
+	longer, now := *p, p.RebalanceTimeout()
+	longer.Config.SessionTimeout = session
+	outlasts := func(e scenario.Event) bool { return e.Do == scenario.SlowRevoke && rare(e.For) > now }
+	return longer.RebalanceTimeout() > now && slices.ContainsFunc(remedy.Fleets(v.Scenario, p.Group), func(f *scenario.Fleet) bool {
+		return v.happensTo(f, outlasts)
 	})
 }
 

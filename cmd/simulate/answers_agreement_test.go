@@ -105,7 +105,7 @@ func TestAnEvictionAndTheSelfFencingAfterItAreOneIncident(t *testing.T) {
 		eventAt("130s", "drop", `who = "app-2"`, `for = "61s"`))
 	screen := screenOf(t, "analyze", "server.log")
 	wantAll(t, screen, "FENCED", "Downtime unknown; 0-1 healthy evictions")
-	wantNone(t, screen, "no rebalance logged")
+	wantNone(t, screen, "no rebalance in this incident")
 }
 
 func TestReproduceKeepsToWhatALongLogSupports(t *testing.T) {

@@ -143,3 +143,17 @@ func TestTuneSaysBesideItsSnippetThatAHostNameCanChange(t *testing.T) {
 
 	wantAll(t, screenOf(t, "tune", "app.toml"), `not in a Deployment group_instance_id=os.environ["HOSTNAME"]`)
 }
+
+// The rebalance timeout of aiokafka follows its session timeout.
+func TestLintSetsNoLongerSessionThatProlongsASlowCallback(t *testing.T) {
+	t.Chdir(t.TempDir())
+	events := eventAt("4m", "pause", `who = "app-1"`, `for = "20s"`) + eventAt("13m", "slow-revoke", `who = "app-3"`, `for = "70s"`)
+	const set = "--set fleet.app.config.session"
+	saveApp(t, underLoad(20), fleetOf("aiokafka", 4, "1s", false), events)
+	screen := flatOutput("lint", "app.toml")
+	wantAll(t, screen, "shorten the revoke callback first")
+	wantNone(t, screen, set)
+
+	saveApp(t, underLoad(20), fleetOf("sarama", 4, "1s", false), events)
+	wantAll(t, flatOutput("lint", "app.toml"), set)
+}
