@@ -117,8 +117,8 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	sharesGroup := a.Cause.Advises(answer.SeparateGroups) && (a.Applies(answer.Static) || a.Applies(answer.Cooperative))
 	// A longer session only avoids the rebalance that another fault happened to start during the stall.
 	dodgesStall := a.Cause.Blame.BlockingStall() && a.Cause.Besides != "" && a.Applies(answer.RaiseSession)
-	stillEvicts := forOtherFault && a.Cause.Blame.HealthyEvictions > 0
-	return keepsDowntime && (a.IsMinor() || forOtherFault) || stillEvicts || dodgesStall || slowCallback || sharesGroup || a.Cause.Problem() == string(answer.CrashLoop)
+	stillEvicts, loops := forOtherFault && a.Cause.Blame.HealthyEvictions > 0, a.Cause.Problem() == string(answer.CrashLoop)
+	return keepsDowntime && (a.IsMinor() || forOtherFault) || stillEvicts || dodgesStall || slowCallback || sharesGroup || loops
 }
 
 // mayShortenSession reports whether only a measurement is missing to advise a shorter session timeout.
