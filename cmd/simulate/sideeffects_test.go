@@ -54,7 +54,7 @@ func TestLogsOfALoopAfterAStopPointToTheBacklog(t *testing.T) {
 		eventAt("30m", "stop", `who = "app"`)+eventAt("40m", "start", `who = "app"`))
 	wantAll(t, flatOutput("analyze", "server.log"), "without members, so a backlog", "Fix 1 Lower max.poll.records")
 	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
-	if !regexp.MustCompile(`shorter batches \S+ 0 `).MatchString(screen) {
+	if !regexp.MustCompile(`shorter batches, if busy \S+ 0 `).MatchString(screen) {
 		t.Errorf("shorter batches leave evictions:\n%s", screen)
 	}
 }
