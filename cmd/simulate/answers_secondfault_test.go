@@ -1,159 +1,111 @@
 package main
 
 import (
+	"fmt"
 	"regexp"
-	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
 )
 
-// slowBootingStreams has a liveness probe that kills some pods during boot.
-const slowBootingStreams = `client = "streams"
-count = 3
-per-record = "1ms"
-boot.values = ["10s", "50s", "50s"]
-config.restore-time = "1m"
-pod = { kind = "statefulset", liveness = {} }`
-
-var statefulRollout = eventAt("10m", "rollout", `who = "app"`, `kind = "statefulset"`)
-
-func TestTheFirstScreenHasAFixForTheSecondFault(t *testing.T) {
+func TestAHarmlessFailoverDoesNotDisplaceRestarts(t *testing.T) {
 	t.Chdir(t.TempDir())
-	hang := eventAt("5m", "stall", `who = "app-1"`, `for = "8m"`) + eventAt("330s", "scale", `who = "app"`, "to = 4")
-	for _, c := range testenv.Sample([]struct{ fleet, events, want string }{
-		{fleetOf("kafka-python", 3, "1s", false), hang + eventAt("20m", "drop", `who = "app-3"`, `for = "70s"`), "check firewalls"},
-		{fleetOf("java", 3, "1s", false), hang + eventAt("20m", "pause", `who = "app-3"`, `for = "70s"`), "Shorten the pauses"},
-		{slowBootingStreams, statefulRollout, "add a startup probe"},
-	}) {
-		saveApp(t, underLoad(30), c.fleet, c.events)
-
-		wantAll(t, screenOf(t, "run", "app.toml"), c.want)
-		wantAll(t, screenOf(t, "tune", "app.toml"), c.want)
-	}
-}
-
-func TestAMereTriggerGetsNoFix(t *testing.T) {
-	screen := screenOf(t, "run", "poisoned-subscription")
-
-	wantAll(t, screen, "Also forced rebalance")
-	wantNone(t, screen, "For the forced rebalance")
-}
-
-func TestAStatefulSetIsNotToldToReplaceFewerPods(t *testing.T) {
-	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(25), slowBootingStreams+"\nconfig.leave-group-on-close = true", statefulRollout)
-
-	wantNone(t, screenOf(t, "run", "app.toml", "--seed", "2", "--no-verify"), "replace fewer at once")
-}
-
-func TestTheWorstRunHasTheLongestDowntime(t *testing.T) {
-	t.Chdir(t.TempDir())
-	saveApp(t, strings.Replace(underLoad(25), "200/s", "300/s", 1), slowBootingStreams, statefulRollout)
-
-	screen := screenOf(t, "run", "app.toml", "--replications", "20", "--seed", "181")
-
-	m := regexp.MustCompile(`Impact (\S+) partition-minutes.* downtime, partition-min (?:\S+ ){4}(\S+) rebalances`).FindStringSubmatch(screen)
-	if m == nil || m[1] != m[2] {
-		t.Errorf("want the table's maximum in the impact of\n%s", screen)
-	}
-}
-
-func TestRunNamesAnOverloadBehindAnEmptiedGroup(t *testing.T) {
-	t.Chdir(t.TempDir())
-	saveApp(t, "duration = \"6m\"\ntopic = [{ name = \"t\", partitions = 6, rate = \"24/s\" }]",
-		fleetOf("aiokafka", 3, "2s", false)+"\nper-record = \"166ms\"", "")
-
-	wantAll(t, screenOf(t, "run", "app.toml"), "HEALTHY CONSUMER EVICTED", "the load is 133% of capacity")
-}
-
-func TestAnUndecidedOptionHasItsReason(t *testing.T) {
-	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(25), fleetOf("librdkafka", 4, "3s", false)+"\nper-record = \"5ms\"\npod.kind = \"deployment\"",
-		eventAt("5m", "kill", `who = "app-3"`, `every = "150s"`, "times = 6", `cause = "out-of-memory"`))
-
-	screen := screenOf(t, "run", "app.toml")
-
-	rows := regexp.MustCompile(`([A-Z]\) )[^)]* undecided`).FindAllStringSubmatch(screen, -1)
-	if rows == nil {
-		t.Fatalf("no option is undecided in\n%s", screen)
-	}
-	for _, row := range rows {
-		if len(regexp.MustCompile(regexp.QuoteMeta(row[1])).FindAllString(screen, -1)) < 2 {
-			t.Errorf("%s has no note in\n%s", row[0], screen)
+	restarts := eventAt("5m", "pause", `who = "any(app)"`, `for = "20s"`, `every = "6m"`, "times = 3")
+	const pods = `count = 6
+boot = "4s"
+pod = { kind = "deployment", liveness = { initial-delay = "30s", period = "5s", failures = 2 } }`
+	for _, at := range []string{"2m", "8m", "20m", "26m"} {
+		for _, graceful := range []bool{false, true} {
+			failover := eventAt(at, "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, fmt.Sprint("graceful = ", graceful))
+			saveLog(t, underLoad(30)+"\nbrokers.count = 3", pods, restarts+failover)
+			screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+			wantAll(t, screen, "probe")
+			wantNone(t, screen, "coordinator move in", "restarting brokers")
 		}
 	}
 }
 
-func TestTuneSaysWhichEvictionsItsChangePrevents(t *testing.T) {
-	testenv.Long(t)
-	t.Chdir(t.TempDir())
-	head := "duration = \"25m\"\ntopic = [{ name = \"t\", partitions = 9, rate = \"15/s\" }]"
-	for _, c := range []struct{ fleet, events, want, not string }{
-		{
-			fleetOf("kafkajs", 3, "1s", false) + "\nper-record = \"30ms\"\nconfig.eachBatch = true",
-			eventAt("5m", "stall", `who = "any(app)"`, `for = "50s"`, `every = "6m"`, "times = 3"), "evictions in the scenario", "in a full batch",
-		},
-		{
-			fleetOf("java", 4, "1s", false) + "\nconfig.group.protocol = \"consumer\"",
-			eventAt("10m", "pause", `who = "app-2"`, `for = "70s"`), "The brokers refuse a session timeout", "No acceptable timeout",
-		},
-		{
-			fleetOf("kafka-python", 3, "1s", false),
-			eventAt("5m", "stall", `who = "app-1"`, `for = "8m"`) + eventAt("330s", "scale", `who = "app"`, "to = 4") +
-				eventAt("20m", "drop", `who = "app-3"`, `for = "70s"`), "FIX THE CAUSE", "RECOMMENDED",
-		},
-	} {
-		saveApp(t, head, c.fleet, c.events)
+// saveCrashAndHang saves a static group of the consumer protocol. Its crash has a cure among the settings, and its hang has none.
+func saveCrashAndHang(t *testing.T, client string) {
+	t.Helper()
+	saveLog(t, underLoad(30), fmt.Sprintf(`client = %q
+count = 4
+static = true
+boot = "2s"
+pod.kind = "statefulset"
+config."group.protocol" = "consumer"`, client),
+		eventAt("5m", "kill", `who = "app-1"`)+eventAt("15m", "stall", `who = "app-3"`, `for = "8m"`, `cause = "dependency"`))
+}
 
+func TestTuneEndsFatalErrorsBesideAFaultWithoutCure(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range testenv.Sample([]string{"librdkafka", "java", "spring"}) {
+		saveCrashAndHang(t, client)
 		screen := screenOf(t, "tune", "app.toml")
-
-		wantAll(t, screen, c.want)
-		wantNone(t, screen, c.not)
+		wantAll(t, screen, "FIX THE CAUSE", "No more fatal errors", "Remove group.instance.id", "prevents healthy evictions")
+		wantNone(t, screen, "prevents fatal errors")
 	}
 }
 
-func TestRunSaysWhenARepeatedFaultBegan(t *testing.T) {
+func TestDynamicMembershipIsNoFixForAPauseOrANetworkLoss(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for do, verb := range map[string]string{"stall": "stalled", "pause": "paused"} {
-		saveApp(t, underLoad(25), fleetOf("kafkajs", 3, "1s", false),
-			eventAt("4m", do, `who = "app-1"`, `for = "40s"`)+eventAt("12m", do, `who = "app-1"`, `for = "2m"`)+
-				eventAt("11m59s", "scale", `who = "app"`, "to = 4"))
+	saveCrashAndHang(t, "librdkafka")
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "If so, shorten the pauses", "If so, fix the network fault")
+	wantNone(t, screen, "(evictions remain)")
+}
 
-		wantAll(t, screenOf(t, "run", "app.toml"), "In all, app-1 "+verb+" twice, first at 4m00s")
+func TestClosingInACrashLoopHelpsOnlyUnlessKilled(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(25), "client = \"librdkafka\"\ncount = 4\nboot = \"3s\"\npod.kind = \"deployment\"",
+		eventAt("3m", "kill", `who = "app-2"`, `every = "3m"`, "times = 6"))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "close on exit, unless killed")
+}
+
+func TestATimeoutKeepsItsMarginBesideAFaultWithoutCure(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for stall, poll := range map[string]string{"3m": "300000", "170s": "300000", "110s": "180000"} {
+		saveApp(t, underLoad(25), "count = 4\nconfig.\"group.protocol\" = \"consumer\"\nconfig.max.poll.interval.ms = 90000",
+			eventAt("5m", "stall", `who = "app-2"`, fmt.Sprintf("for = %q", stall))+eventAt("18m", "drop", `who = "app-3"`, `for = "70s"`))
+		screen := screenOf(t, "tune", "app.toml")
+		wantAll(t, screen, "max.poll.interval.ms="+poll)
+		wantNone(t, screen, "poll-interval-below-processing")
 	}
 }
 
-func TestLintSetsNoLongerSessionBesideAScaleDownWithoutLeaving(t *testing.T) {
+func TestAnEvictionDuringFailedWritesIsNoSecondCrash(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for client, want := range map[string]string{"streams": "leave the group on shutdown first", "java": "--set fleet.app.config.session"} {
-		saveApp(t, underLoad(10), fleetOf(client, 4, "1s", false)+"\nconfig.session.timeout.ms = 15000",
-			eventAt("3m", "scale", `who = "app"`, "to = 3"))
-
-		wantAll(t, flatOutput("lint", "app.toml"), want)
+	for _, at := range []string{"14m", "18m"} {
+		saveLog(t, underLoad(25)+"\nbrokers.count = 3", "client = \"kafka-go\"\ncount = 4",
+			eventAt("6m", "slow-append", `append = "7s"`, `for = "2m"`)+eventAt(at, "restart", `who = "app-2"`, "graceful = false", `down = "5s"`))
+		screen := screenOf(t, "analyze", "server.log")
+		wantAll(t, screen, "BROKER ERROR", "0-1 healthy evictions", "restart without LeaveGroup")
+		wantNone(t, screen, "and 1 more")
 	}
 }
 
-func TestTuneSaysBesideItsSnippetThatAHostNameCanChange(t *testing.T) {
-	testenv.Long(t)
+// A pod that is killed in its revoke callback leaves the same log as one that is killed in a long batch.
+func TestAKillAfterALongWaitMayBeInACallback(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(25), fleetOf("aiokafka", 4, "0s", false)+"\nper-record = \"5ms\"",
-		eventAt("4m", "pause", `who = "app-4"`, `for = "25s"`, `every = "3m"`, "times = 2")+
-			eventAt("15m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "30s"`))
-
-	wantAll(t, screenOf(t, "tune", "app.toml"), `not in a Deployment group_instance_id=os.environ["HOSTNAME"]`)
+	adviceNamesCallback := regexp.MustCompile(`in a thread dump\. If so, [^.]*callback`)
+	for _, earlier := range []string{eventAt("2m", "pause", `who = "app-2"`, `for = "20s"`, `every = "5m"`, "times = 3"), ""} {
+		saveLog(t, underLoad(30), `count = 4
+boot = "12s"
+on-revoke = "40s"
+pod = { kind = "deployment", liveness = { period = "5s", failures = 2, initial-delay = "30s" } }`,
+			earlier+eventAt("18m", "rollout", `who = "app"`, `kind = "deployment"`))
+		if screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml"); !adviceNamesCallback.MatchString(screen) {
+			t.Errorf("want %s in\n%s", adviceNamesCallback, screen)
+		}
+	}
+	saveLog(t, underLoad(20), "client = \"java-3.9\"\ncount = 4\nboot = \"12s\"\non-revoke = \"40s\"\npod.kind = \"deployment\"",
+		eventAt("6m", "rollout", `who = "app"`, `kind = "deployment"`))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--assume", "slow-processing"), "or a revoke callback")
 }
 
-// The rebalance timeout of aiokafka follows its session timeout.
-func TestLintSetsNoLongerSessionThatProlongsASlowCallback(t *testing.T) {
+func TestTuneOffersStableIDsAndDynamicMembersAsAlternatives(t *testing.T) {
 	t.Chdir(t.TempDir())
-	events := eventAt("4m", "pause", `who = "app-1"`, `for = "20s"`) + eventAt("13m", "slow-revoke", `who = "app-3"`, `for = "70s"`)
-	const set = "--set fleet.app.config.session"
-	saveApp(t, underLoad(20), fleetOf("aiokafka", 4, "1s", false), events)
-	screen := flatOutput("lint", "app.toml")
-	wantAll(t, screen, "shorten the revoke callback first")
-	wantNone(t, screen, set)
-
-	saveApp(t, underLoad(20), fleetOf("sarama", 4, "1s", false), events)
-	wantAll(t, flatOutput("lint", "app.toml"), set)
+	saveApp(t, underLoad(20), "count = 4\nstatic = true\npod.kind = \"deployment\"\nconfig.session.timeout.ms = 120000",
+		eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "survives a restart. Or apply the change below instead.", "Remove group.instance.id")
 }
