@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/remedy"
 	"simulate/sim/assignors"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
@@ -46,11 +47,10 @@ func leaves(e *scenario.Event, f *scenario.Fleet) bool {
 
 // stopsWithoutLeaving reports whether a deployment or a scale-down stops dynamic members of a group that send no LeaveGroup.
 func (v *view) stopsWithoutLeaving(group string) (found bool) {
-	for i := range v.Fleets {
-		f := &v.Fleets[i]
+	found = slices.ContainsFunc(remedy.Fleets(v.Scenario, group), func(f *scenario.Fleet) bool {
 		scalesDown := func(e scenario.Event) bool { return e.Do == scenario.Scale && e.To < f.Count }
-		found = found || f.Plan.Group == group && !f.Static && !leavesOnClose(f) && v.happensTo(f, scalesDown)
-	}
+		return !f.Static && !leavesOnClose(f) && v.happensTo(f, scalesDown)
+	})
 	v.eachRestart(func(_ int, e *scenario.Event, f running) {
 		deploys := e.Do == scenario.RollingRestart || e.Do == scenario.Rollout
 		found = found || deploys && f.Plan.Group == group && !f.Static && !leaves(e, f.Fleet)

@@ -221,7 +221,8 @@ func (d *draft) patience(f *fleet) setting {
 // pollInterval infers max.poll.interval.ms for a client that has it beside a rebalance timeout, if a stalled member left.
 func (d *draft) pollInterval(f *fleet) setting {
 	stalledAndLeft := func(l *life) bool { return l.end == left && d.fate(l) == incident.FaultSlow }
-	if !f.profile().Has(maxPollInterval) || !slices.ContainsFunc(allLives(f.members), stalledAndLeft) {
+	hasBoth := f.profile().Has(maxPollInterval) && f.profile().RebalanceTimeoutKey() != maxPollInterval
+	if !hasBoth || !slices.ContainsFunc(allLives(f.members), stalledAndLeft) {
 		return setting{}
 	}
 	return d.fitToStalls(f, maxPollInterval, bounds{}, f.profile().Config.MaxPollInterval)

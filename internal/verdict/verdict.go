@@ -66,9 +66,10 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	}
 	if a.Others != "" {
 		// What made a probe fail is part of the cause, and tune has a headline of its own for an overload.
-		a.Findings = append([]answer.Finding{*lead}, slices.DeleteFunc(slices.Clone(a.Findings[1:]), func(f answer.Finding) bool {
+		statedElsewhere := func(f answer.Finding) bool {
 			return f.Blame != nil && (f.Blame.Fault == lead.Blame.During || f.Blame.Fault == answer.Overload && g.exceedsCapacity())
-		})...)
+		}
+		a.Findings = slices.Concat(a.Findings[:1], slices.DeleteFunc(a.Findings[1:], statedElsewhere))
 		for i := range a.Findings {
 			a.Findings[i].Fixes = slices.DeleteFunc(slices.Clone(a.Findings[i].Fixes), remedy.IsTuned)
 		}
@@ -292,8 +293,11 @@ func otherFix(findings []answer.Finding) string {
 // matters reports whether a fault needs a fix of its own beside the cause, which may be nil. A mere trigger does not,
 // and nor does a planned change that leaves no stale member.
 func matters(other, cause *answer.Blame) bool {
-	if planned := other.Fault.Planned() && !other.Stale; planned || cause == nil {
-		return !planned
+	if other.Fault.Planned() && !other.Stale {
+		return false
+	}
+	if cause == nil {
+		return true
 	}
 	recurs := slices.Contains([]answer.Fault{answer.LivenessProbe, answer.CrashLoop, answer.Overload}, other.Fault)
 	harms := other.HealthyEvictions > 0 || 10*(other.Downtime+other.Futile) > cause.Downtime+cause.Futile
