@@ -171,7 +171,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 	stable.Sort(fixes, byBenefit)
 	oneGap := len(worst) > 0 && len(worst[0]) == 1 && drafts[0].choices.batch == 0
 	if f := drafts[0].fleets[0]; oneGap && f.client.origin != assumed && f.profile().OnJava() { // others need a full stop
-		preferCooperative(fixes)
+		preferCooperative(fixes, current[0])
 	}
 	return current, fixes, nil
 }
@@ -225,11 +225,14 @@ func (s subject) qualify(fix *Fix, current, fixed Outcome, forWorstOfSeveral boo
 	return fixed.Effect
 }
 
-// preferCooperative puts cooperative rebalancing before shorter batches if both help. A single gap between polls may be
-// a blocked call, which shorter batches do not end.
-func preferCooperative(fixes []Fix) {
+// preferCooperative puts cooperative rebalancing before shorter batches if it removes a third of the downtime. A single gap
+// between polls may be a blocked call, which shorter batches do not end. A smaller gain can come from other faults alone.
+func preferCooperative(fixes []Fix, current Outcome) {
 	helps := func(i int, id answer.FixID) bool { return fixes[i].ID == string(id) && fixes[i].Effect == Helps }
-	if len(fixes) > 1 && helps(0, answer.ShortenBatches) && helps(1, answer.Cooperative) {
+	if len(fixes) < 2 || !helps(0, answer.ShortenBatches) || !helps(1, answer.Cooperative) {
+		return
+	}
+	if 3*fixes[1].Outcomes[0].Downtime <= 2*current.Downtime {
 		fixes[0], fixes[1] = fixes[1], fixes[0]
 	}
 }

@@ -79,3 +79,14 @@ func TestABatchSizeIsNoFixWithoutATimePerRecord(t *testing.T) {
 	wantAll(t, screen, "shorter batches")
 	wantNone(t, screen, "max.poll.records=")
 }
+
+// No rebalance waits for this stall, so the assignor gains only in the other fault.
+func TestReproduceAdvisesNoAssignorForAStallThatBlocksNoRebalance(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(30), fleetOf("spring", 4, "20s", false),
+		eventAt("8m", "restart", `who = "app-1"`, "graceful = false", `down = "1s"`)+eventAt("17m", "stall", `who = "app-3"`, `for = "7m"`))
+
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--incident", "all")
+
+	wantAll(t, screen, "A) shorter batches, if busy", "B) cooperative-sticky")
+}
