@@ -37,13 +37,20 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 	decisive := 2*downtime <= a.Daily.Chosen || unrivalled
 	onlySoftens := a.Applies(answer.Static) || a.Applies(answer.Cooperative)
 	asGood := downtime < a.Daily.Current && impact.Material(a.Daily.Chosen.Seconds(), downtime.Seconds(), 0) <= 0
-	if preferable := gains && decisive || onlySoftens && asGood; s.faults.Err != nil || !preferable || evictions > chosenEvictions {
+	if preferable := gains && decisive || onlySoftens && asGood; s.faults.Err != nil || !preferable {
 		return nil
+	}
+	complements := evictions > chosenEvictions
+	if complements { // that is acceptable only if the evictions belong to another fault, and the option adds none
+		_, currentEvictions := s.perDay(ctx, s.present.cell.Loaded.Scenario, s.dailyRuns())
+		if !a.CauseEvictsNoOne() || !gains || !decisive || evictions > currentEvictions {
+			return nil
+		}
 	}
 	if i := slices.IndexFunc(a.Cause.Fixes, func(f answer.Fix) bool { return f.ID == o.ID }); i >= 0 && len(o.Notes) > 0 {
 		a.Cause.Fixes[i].Cost = "" // the notes state it
 	}
-	return &safety.Untuned{ID: o.ID, Name: o.Name, Changes: o.Changes, Notes: o.Notes, Downtime: downtime}
+	return &safety.Untuned{ID: o.ID, Name: o.Name, Changes: o.Changes, Notes: o.Notes, Downtime: downtime, Complements: complements}
 }
 
 // untunedAdvice returns the option that run says to try, unless the search has tested it. It returns nil if there is none.

@@ -100,10 +100,8 @@ func hasSeriousCause(a *safety.Assessment) bool {
 	return a.Cause != nil && (a.Cause.Level == answer.Bad || a.Cause.Problem() == string(answer.CrashLoop)) && len(a.Cause.Fixes) > 0
 }
 
-// causeEvictsNoOne reports whether the scenario has several faults, and the worst evicts no healthy consumer.
-func causeEvictsNoOne(a *safety.Assessment) bool {
-	return hasSeriousCause(a) && a.Cause.Blame.HealthyEvictions == 0 && a.Cause.Besides != ""
-}
+// outranksEvictions reports whether a serious cause comes before the fault that evicts healthy consumers.
+func outranksEvictions(a *safety.Assessment) bool { return hasSeriousCause(a) && a.CauseEvictsNoOne() }
 
 // leavesCause reports whether a recommendation leaves the scenario's cause with most of its harm.
 func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
@@ -167,7 +165,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		}
 	case a.Problem != "":
 		f.Title, f.Summary = fixCause, a.Problem+", and no timeout changes that"
-	case t.Margin != nil && t.Margin.Evicts && a.AboveLimit > 0 && causeEvictsNoOne(a):
+	case t.Margin != nil && t.Margin.Evicts && a.AboveLimit > 0 && outranksEvictions(a):
 		f.Title, f.Summary = fixCause, "no timeout helps with it; another fault evicts healthy consumers"
 	case t.Margin != nil && t.Margin.Evicts && a.Better != nil && a.Cause.Blame.HealthyEvictions == 0:
 		f.Title, f.Summary = fixCause, "start with the Try option; another fault evicts healthy consumers"
@@ -179,7 +177,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		if a.ProbeKills {
 			f.Summary = "the liveness probe restarts the paused pod, so no timeout helps; shorten the pause"
 		} else if a.Costly && a.AwaitsBrokers() {
-			if f.Summary = "repair the brokers first, then tune without that event"; causeEvictsNoOne(a) {
+			if f.Summary = "repair the brokers first, then tune without that event"; outranksEvictions(a) {
 				f.Title, f.Summary = fixCause, f.Summary+"; another fault evicts healthy consumers"
 			}
 		} else if a.Costly {
@@ -236,7 +234,7 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 		return "stop the " + a.Cause.OtherLoop + " before you apply the change below"
 	case a.WorsensCause():
 		return "until then, do not apply the change below"
-	case a.Better != nil && len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor):
+	case a.Better != nil && (a.Better.Complements || len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor)):
 		return "start with the Try option, then tune again; it does not replace the change below"
 	case a.Better != nil:
 		return "start with the Try option, then tune again; it can make the change below needless"

@@ -73,6 +73,11 @@ func (a *Assessment) LacksProgress() bool {
 	return a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Futile > a.Cause.Blame.Downtime
 }
 
+// CauseEvictsNoOne reports whether the scenario has several faults, and the worst evicts no healthy consumer.
+func (a *Assessment) CauseEvictsNoOne() bool {
+	return a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0 && a.Cause.Besides != ""
+}
+
 // OmitsHarm reports whether the downtime does not show what the cause does, so that the report has to say it.
 func (a *Assessment) OmitsHarm() bool {
 	noDowntime := a.Cause.Level == answer.Bad && a.Daily != nil && a.Daily.Current < time.Second && !a.LacksProgress()
@@ -168,6 +173,8 @@ type Untuned struct {
 	Changes  []string      // KEY=VALUE, as --set takes them
 	Notes    []string      // its conditions and costs
 	Downtime time.Duration // per partition, with the current settings, on the seeds of Daily
+
+	Complements bool // it leaves evictions that the chosen settings prevent, so both changes are needed
 }
 
 // Doubt is a fault that evicts healthy members at its assumed length, but not at a third of it.
