@@ -141,7 +141,8 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			continue
 		}
 		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current), minor: len(worst) > 1 && !addresses(&p, worst[0])}
-		fix.certain = onlyWaitsUndecided && addresses(&p, worst[0])
+		endsExpiry := p.ID == answer.CloseOnExit || p.ID == answer.LeaveOnClose
+		fix.certain = (onlyWaitsUndecided || exited && endsExpiry) && addresses(&p, worst[0])
 		if hangs && !fix.certain { // the kill only ends the hang
 			fix.minor = !slices.Contains(p.Faults, answer.SlowBatch)
 		}

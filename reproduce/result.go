@@ -120,7 +120,7 @@ type Fix struct {
 	Guess    string    // the assumed setting, as key=value, on which the fix's value rests; ""
 
 	minor   bool // it does not address the most harmful fault
-	certain bool // it addresses the exit that comes first in every hypothesis, and the other faults evict no one
+	certain bool // it addresses the exit that comes first in every hypothesis, so its gain is no side effect
 }
 
 // Outcome is the mean of several runs under one hypothesis.

@@ -90,3 +90,16 @@ func TestReproduceAdvisesNoAssignorForAStallThatBlocksNoRebalance(t *testing.T) 
 
 	wantAll(t, screen, "A) shorter batches, if busy", "B) cooperative-sticky")
 }
+
+func TestClosingOnExitHelpsWithDecidedExitsWhateverTheLesserFault(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(25), fleetOf("aiokafka", 4, "0s", false),
+		eventAt("4m", "pause", `who = "app-4"`, `for = "25s"`, `every = "3m"`, "times = 2")+
+			eventAt("15m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "30s"`))
+
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--incident", "all")
+
+	wantAll(t, screen, "A) close on exit, unless killed", "helps")
+	wantNone(t, screen, "depends", "on SIGTERM, or")
+}

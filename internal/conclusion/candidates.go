@@ -67,6 +67,8 @@ func cannotActOn(r *reproduce.Reproduction, f reproduce.Fix, fault incident.Faul
 	switch answer.FixID(f.ID) {
 	case answer.ShortenBatches, answer.ShortenCallback, answer.FewerRecords:
 		return fault != incident.FaultSlow
+	case answer.CloseOnExit, answer.LeaveOnClose:
+		return fault == incident.FaultPause || fault == incident.FaultNetwork || fault == incident.FaultSlow
 	case answer.Dynamic: // a silent member keeps its partitions for one session timeout, static or not
 		return fault == incident.FaultPause || fault == incident.FaultNetwork
 	case answer.LowerSession: // no session expires in an ordinary shutdown

@@ -119,7 +119,7 @@ func (p *page) fix() {
 	switch several := len(p.r.Current) > 1; {
 	case a.Try < 0 && several:
 		if a.LesserColumns {
-			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns are for a lesser fault.")
+			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns differ in a lesser fault.")
 		}
 		if p.candidates(true); a.Candidates == nil && a.Unless == "" {
 			p.Labelled("Check", a.Withheld)
