@@ -206,6 +206,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return p
 	case answer.RepairNetwork:
 		return removal("the network fault", scenario.Drop, scenario.Delay, scenario.HoldLeaderSync)
+	case answer.GentleBrokers:
+		return Proposal{Title: "with a graceful shutdown instead of the broker's crash", Removal: true, changes: eachEvent(shutDownBroker)}
 	case answer.RemoveStall:
 		return removal("the stall", scenario.Stall)
 	case answer.FastAssignor:
@@ -319,6 +321,13 @@ func removal(fault string, verbs ...scenario.Verb) Proposal {
 	return Proposal{Title: "without " + fault, Removal: true, changes: limitEvents(10*time.Millisecond, verbs...)}
 }
 
+func shutDownBroker(e *scenario.Event) (key, value string) {
+	if e.Do != scenario.BrokerRestart || e.Graceful {
+		return "", ""
+	}
+	return "graceful", "true"
+}
+
 func leaveOnClose(f *scenario.Fleet) []scenario.Change {
 	return changeIf(LeaveKey(f) != "", Path(f, LeaveKey(f)), "true")
 }
@@ -368,7 +377,7 @@ func (z *sizer) closeOnExit() Proposal {
 	}
 	// A process that is killed for good or with its node cannot close, and a static one stays a member.
 	if replaced := z.Returned || p.Changes(z.Subject.Scenario, z.Subject.Group.Name) != nil; !replaced || z.Static || z.Subject.lostNode() {
-		p = Proposal{Title: "with a graceful shutdown instead of the crash", Removal: true, changes: z.exitGracefully(true)}
+		p = Proposal{Title: "with a graceful shutdown instead of the consumer's crash", Removal: true, changes: z.exitGracefully(true)}
 		if LeaveKey(z.fleet) != "" {
 			p.Title = "with a shutdown that leaves the group instead of the crash"
 		}
