@@ -70,10 +70,28 @@ func (s *Search) loops() bool {
 	return s.blames(answer.SlowBatch) && remedy.OutlastsSync(base, s.slowestFleet(base)) && impact.Loops(s.diagnosed.Summary.Group(s.group()))
 }
 
-// withoutLoop lowers the batch size if that ends such a loop.
-func (s *Search) withoutLoop(c *candidate) *candidate {
-	if of := c.cell.Loaded.Scenario; s.loops() && s.knobs.records >= 0 {
-		return cmp.Or(s.step(c, s.knobs.records, strconv.Itoa(remedy.BatchSize(of, s.slowestFleet(of)))).to, c)
+// sizeForCause returns the batch size that removes the cause if no check would call for it, or "". That holds for such a loop,
+// and for batches beside another fault, whose longer timeout would cover them only until the next backlog.
+func (s *Search) sizeForCause() string {
+	base := s.Study.Base.Scenario
+	if s.loops() {
+		return strconv.Itoa(remedy.BatchSize(base, s.slowestFleet(base)))
+	}
+	if !s.blames(answer.SlowBatch) || s.cause.Blame.HealthyEvictions == 0 || s.cause.Besides == "" {
+		return ""
+	}
+	for _, p := range remedy.Propose(s.subjects()...) {
+		if changes := p.Changes(base, s.group()); p.ID == answer.FewerRecords && len(changes) > 0 {
+			return changes[0].Value
+		}
+	}
+	return ""
+}
+
+// withSmallerBatches lowers the batch size if the cause needs that.
+func (s *Search) withSmallerBatches(c *candidate) *candidate {
+	if size := s.sizeForCause(); size != "" && s.knobs.records >= 0 {
+		return cmp.Or(s.step(c, s.knobs.records, size).to, c)
 	}
 	return c
 }
@@ -168,13 +186,16 @@ func (s *Search) standsForCause(check safety.Check) bool {
 
 // givesUpID reports whether a network fault or failover of the scenario costs a member its ID, and not only its session.
 func (s *Search) givesUpID() bool {
+	return slices.ContainsFunc(s.subjects(), func(x remedy.Subject) bool { return x.Case().GivesUpID })
+}
+
+// subjects returns the faults of the diagnosed run.
+func (s *Search) subjects() (all []remedy.Subject) {
 	g := s.diagnosed.Summary.Group(s.group())
 	for _, f := range s.diagnosed.Faults.Of(g) {
-		if x := (remedy.Subject{Scenario: s.diagnosed.Input, Group: g, Fault: f}); x.Case().GivesUpID {
-			return true
-		}
+		all = append(all, remedy.Subject{Scenario: s.diagnosed.Input, Group: g, Fault: f})
 	}
-	return false
+	return all
 }
 
 // onlyOverruns reports whether a failed check evicts no member, and lets the group make progress.
@@ -196,7 +217,8 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || remedy.HasRates(now, s.group()) {
 		return false
 	}
-	if curesScript && s.causeHoldsRebalance(now) || s.causeIsOutage(now) {
+	waitsForService := curesScript && s.hasServiceOutage(now) && s.toleratesLongerStall(now, to.cell.Loaded.Scenario)
+	if curesScript && s.causeHoldsRebalance(now) || s.causeIsOutage(now) || waitsForService {
 		return true
 	}
 	runs := func(c safety.Check) []impact.Impact { return safety.Impacts(s.faults.Sample(ctx, c.Fault, c.Runs)) }
@@ -254,11 +276,15 @@ func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 		return true
 	}
 	if fault == answer.Stall {
-		return slices.ContainsFunc(of.Events, func(e scenario.Event) bool {
-			return remedy.Affects(&e, f) && answer.IsServiceOutage(e.Cause, e.For.Quantile(0.5))
-		})
+		return s.hasServiceOutage(of)
 	}
 	return fault == answer.Network && len(withoutNetworkOutages(of, f).Events) < len(of.Events)
+}
+
+func (s *Search) hasServiceOutage(of *scenario.Scenario) bool {
+	return slices.ContainsFunc(of.Events, func(e scenario.Event) bool {
+		return remedy.Affects(&e, s.blamedFleet(of)) && answer.IsServiceOutage(e.Cause, e.For.Quantile(0.5))
+	})
 }
 
 // pauseToOutlast returns the longest silence that a session timeout should cover. Without rates, that is no network outage.

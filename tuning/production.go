@@ -97,7 +97,7 @@ func (s *Search) faultError() error {
 
 // improved returns the current settings with only the cures, and with the changes that are worth making too.
 func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, best *candidate) {
-	cured = s.tried(s.simplified(ctx, s.cure(ctx, s.withoutLoop(s.withTolerantProbe()), a), noParam))
+	cured = s.tried(s.simplified(ctx, s.cure(ctx, s.withSmallerBatches(s.withTolerantProbe()), a), noParam))
 	best = cured
 	if c := s.cause; c != nil && (c.Blame.Fault == answer.LivenessProbe && c.Blame.Downtime == 0 || c.Blame.Fault == answer.OffsetsWrites) {
 		return cured, best // no client setting changes a probe that kills pods while they boot, or repairs the brokers
@@ -145,7 +145,8 @@ func (s *Search) waitsForMetadata() bool {
 // simplified reverts each change that the others have made unnecessary, except that of one parameter.
 func (s *Search) simplified(ctx context.Context, c *candidate, keep int) *candidate {
 	for _, step := range s.back(c) {
-		if step.param == keep || step.param == s.knobs.records && s.loops() || step.to == nil || step.to == c || step.to == s.present {
+		needed := step.param == keep || step.param == s.knobs.records && s.sizeForCause() != ""
+		if needed || step.to == nil || step.to == c || step.to == s.present {
 			continue
 		}
 		with, without := c.cell.Loaded.Scenario, step.to.cell.Loaded.Scenario

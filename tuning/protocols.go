@@ -179,7 +179,7 @@ func (s *Search) bestUnderConsumer(ctx context.Context, of *scenario.Scenario) (
 	if err := migrated.prepare(ctx); err != nil {
 		return nil, nil, err
 	}
-	migrated.faults, migrated.cause = s.faults, s.cause
+	migrated.faults, migrated.cause, migrated.diagnosed = s.faults, s.cause, s.diagnosed
 	_, best := migrated.improved(ctx, &safety.Assessment{})
 	return best.cell.Loaded.Scenario, migrated.settings(best), s.faultError()
 }

@@ -63,12 +63,7 @@ func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runne
 	}
 	run, base := s.diagnosed, s.diagnosed.Input
 	g := run.Summary.Group(s.group())
-	var subjects []remedy.Subject
-	for _, f := range run.Faults.Of(g) {
-		if f.Troubles() {
-			subjects = append(subjects, remedy.Subject{Scenario: base, Group: g, Fault: f})
-		}
-	}
+	subjects := slices.DeleteFunc(s.subjects(), func(x remedy.Subject) bool { return !x.Fault.Troubles() })
 	if !slices.ContainsFunc(remedy.Propose(subjects...), func(p remedy.Proposal) bool { return !p.Removal && isUntuned(p.ID) }) {
 		return nil // so the options need no runs
 	}

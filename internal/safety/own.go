@@ -167,10 +167,15 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 			do = scenario.Pause
 		}
 		add(name, do, batch, batchGuess(f))
-		if remedy.UsesEventLoop(f) && remedy.RecordsPerPoll(s, f) > 0 && s.HasRecords() {
-			busy := backloggedRebalance(s, group, batch)
-			checks = append(checks, Check{Fault: busy, Longer: busy, Runs: ProbeRuns, Guess: batchGuess(f)})
+		if !remedy.UsesEventLoop(f) || !s.HasRecords() {
+			continue
 		}
+		if remedy.RecordsPerPoll(s, f) == 0 { // no batch is full without a limit, so the last check keeps this one's place
+			checks = append(checks, checks[len(checks)-1])
+			continue
+		}
+		busy := backloggedRebalance(s, group, batch)
+		checks = append(checks, Check{Fault: busy, Longer: busy, Runs: ProbeRuns, Guess: batchGuess(f)})
 	}
 	for _, e := range s.Events {
 		if transient := e.For.Quantile(remedy.Usual) > 0 && !outlastsRun(s, &e); e.PerDay > 0 && transient && remedy.Concerns(s, group, &e) {

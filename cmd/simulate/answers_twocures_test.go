@@ -1,0 +1,41 @@
+package main
+
+import (
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+func TestTuneShortensBatchesInsteadOfWaitingOutADependency(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, `duration = "30m"
+topic = [{ name = "t", partitions = 12, rate = "4/s" }]`, fleetOf("spring", 4, "0s", false)+"\nper-record = \"800ms\"",
+		eventAt("5m", "stall", `who = "app"`, `for = "10m"`, `cause = "dependency"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "properties.max.poll.records=20", "repair the service")
+	wantNone(t, screen, "properties.max.poll.interval.ms")
+}
+
+// The session timeout for the pause covers this run's batches, but not those of a larger backlog.
+func TestTuneLimitsBatchesThatAnotherFaultsTimeoutWouldCover(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, `duration = "30m"
+topic = [{ name = "t", partitions = 12, rate = "40/s" }]`, fleetOf("aiokafka", 4, "0s", false)+"\nper-record = \"20ms\"",
+		eventAt("6m", "stall", `who = "app-1"`, `for = "4m"`)+eventAt("390s", "scale", `who = "app"`, "to = 6")+
+			eventAt("20m", "pause", `who = "app-3"`, `for = "40s"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), "Cause Slow batch", "max_poll_records=200,", "session_timeout_ms=90000,")
+}
+
+func TestRunSaysWhoseCrashAGracefulShutdownReplaces(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(20)+"\nbrokers = { count = 3, load = \"20s\" }", fleetOf("sarama", 5, "0s", false),
+		eventAt("6m", "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, "graceful = false")+
+			eventAt("14m", "kill", `who = "app-4"`))
+
+	wantAll(t, flatOutput("run", "app.toml", "--verbose"), "shutdown instead of the broker's crash: ")
+}
