@@ -77,6 +77,13 @@ func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runne
 	if advice.Verify(ctx, run, base, advice.Options{Load: load}) != nil {
 		return nil
 	}
+	if tested := run.Advice.Group(g.Name); tested != nil {
+		for _, o := range tested.Options {
+			if o.Effect == answer.NoGain {
+				s.dropMeasuredWarnings(o.Changes)
+			}
+		}
+	}
 	for _, group := range verdict.Of(run).Groups {
 		if group.Name != g.Name {
 			continue
@@ -118,10 +125,10 @@ func notSearched(key, values string) string {
 }
 
 // dropMeasuredWarnings removes the warnings that ask to compare a setting which an option has measured.
-func (s *Search) dropMeasuredWarnings(o *safety.Untuned) {
+func (s *Search) dropMeasuredWarnings(changes []string) {
 	for _, f := range s.fleets(s.best.cell.Loaded.Scenario) {
 		key, values := remedy.FrameworkParam(f)
-		if slices.ContainsFunc(o.Changes, func(change string) bool { return strings.Contains(change, "."+key+"=") }) {
+		if slices.ContainsFunc(changes, func(change string) bool { return strings.Contains(change, "."+key+"=") }) {
 			s.report.Warnings = slices.DeleteFunc(s.report.Warnings, func(w string) bool { return w == notSearched(key, values) })
 		}
 	}

@@ -39,3 +39,13 @@ func TestRunSaysWhoseCrashAGracefulShutdownReplaces(t *testing.T) {
 
 	wantAll(t, flatOutput("run", "app.toml", "--verbose"), "shutdown instead of the broker's crash: ")
 }
+
+func TestTuneDoesNotAskToCompareASettingThatRunFindsUseless(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(30), fleetOf("streams", 4, "15s", false)+"\nconfig.restore-time = \"40s\"",
+		eventAt("5m", "crash-loop", `who = "app-2"`, `up = "90s"`, `down = "20s"`, `until = "18m"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "No gain: num.standby.replicas=1")
+	wantNone(t, screenOf(t, "tune", "app.toml"), "can matter more")
+}
