@@ -103,3 +103,16 @@ func TestClosingOnExitHelpsWithDecidedExitsWhateverTheLesserFault(t *testing.T) 
 	wantAll(t, screen, "A) close on exit, unless killed", "helps")
 	wantNone(t, screen, "depends", "on SIGTERM, or")
 }
+
+// The run of 33 restarts matches this log more closely, but members that expire right after their assignment were busy.
+func TestTheNextCommandAssumesTheLikeliestFault(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, `duration = "30m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 12, rate = "40/s" }]`, fleetOf("aiokafka", 4, "0s", false)+"\nper-record = \"20ms\"",
+		eventAt("6m", "stall", `who = "app-1"`, `for = "4m"`)+eventAt("390s", "scale", `who = "app"`, "to = 6")+
+			eventAt("20m", "pause", `who = "app-3"`, `for = "40s"`))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "(assumes restart)", "--assume slow-processing")
+}

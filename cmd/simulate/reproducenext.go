@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/conclusion"
 	"simulate/internal/textfmt"
@@ -62,12 +61,8 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 		return slices.Concat([]string{"analyze"}, f.command[1:flags], repeatedFlag("--group", f.groups), []string{"--verbose"})
 	case r.Goal != nil && r.Goal.Written:
 		return []string{"check", textfmt.ShellWord(f.out)}
-	case len(r.Current) > 1 && len(r.Fixes) > 0 && advice.Try < 0 && advice.Candidates != nil && !advice.BesideCause && repeatable:
-		next := r.Current[0].Fault
-		if harmless := 10*r.Current[0].Downtime < r.Current[1].Downtime; next == incident.FaultDeployment && harmless { // it has no fix to show
-			next = r.Current[1].Fault
-		}
-		return append(f.command, "--assume "+string(next))
+	case advice.Assume != "" && repeatable:
+		return append(f.command, "--assume "+advice.Assume)
 	case r.Goal == nil || len(r.Goal.Set) > mostChanges || advice.Try < 0:
 		return []string{"explain", textfmt.ShellWord(f.out)}
 	}

@@ -245,6 +245,8 @@ type Incident struct {
 	LesserColumns   bool // Repair is for the cause, and the hypotheses are about another fault
 	NamesHypotheses bool // the answer mentions the hypotheses, so it has to state what each assumes
 	OffersGoal      bool // the scenario can become a regression test for a rated fix
+
+	Assume string // the hypothesis to examine first if the logs cannot decide and no fix is advised; or ""
 }
 
 // TestedFix is the verdict on one fix over all hypotheses.

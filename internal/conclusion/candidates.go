@@ -62,6 +62,18 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 	return all
 }
 
+// firstToExamine returns the likeliest of several tested faults. The written scenario can have another, whose run was closer.
+func firstToExamine(r *reproduce.Reproduction) incident.FaultKind {
+	first := max(0, slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool {
+		return len(r.Causes) > 0 && !firstCauseDecided(r) && slices.Index(r.Causes[0].Faults, o.Fault) == 0
+	}))
+	likeliest, other := r.Current[first], r.Current[1-min(1, first)]
+	if harmless := 10*likeliest.Downtime < other.Downtime; likeliest.Fault == incident.FaultDeployment && harmless { // it has no fix to show
+		return other.Fault
+	}
+	return likeliest.Fault
+}
+
 // cannotActOn reports whether the gain of a fix under a hypothesis must come from another fault of the same run.
 func cannotActOn(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) bool {
 	switch answer.FixID(f.ID) {

@@ -41,6 +41,9 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	a.LacksLines = hasDetail(r, faultdetail.Filtered)
 	a.LesserColumns, a.OffersGoal = a.Repair != "" && len(r.Current) > 1, r.Goal != nil && a.Untested == ""
 	a.NamesHypotheses = (a.Untested == "" || a.Candidates != nil) && !a.OnlyBlocker
+	if len(r.Current) > 1 && len(r.Fixes) > 0 && a.Try < 0 && a.Candidates != nil && !a.BesideCause {
+		a.Assume = string(firstToExamine(r))
+	}
 	return a
 }
 
