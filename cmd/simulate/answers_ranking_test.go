@@ -63,7 +63,7 @@ func TestAllCommandsLimitAnUnlimitedBatch(t *testing.T) {
 
 		for _, command := range testenv.Scale([]string{"run", "lint"}, []string{"run", "lint", "tune"}) {
 			screen := flatOutput(command, "app.toml")
-			if advised := strings.Contains(screen, "records=50"); advised != evicts || strings.Contains(screen, "Unsafe") {
+			if advised := strings.Contains(screen, "records=50"); advised != evicts || strings.Contains(screen, "Remains") {
 				t.Errorf("%s with a backlog of %d:\n%s", command, backlog, screen)
 			}
 		}

@@ -131,7 +131,7 @@ func TestFixesStayWithTheirFault(t *testing.T) {
 	for _, c := range testenv.Sample([]struct{ name, fleet, config, events, command, want, never string }{
 		{
 			"a stall does not forbid a longer session for a pause", fleetOf("kafka-python", 5, "6s", false), "",
-			stallInScaleUp(`"4m"`) + eventAt("12m", "pause", `who = "app-4"`, `for = "70s"`), "tune", "session_timeout_ms=90000", "Unsafe",
+			stallInScaleUp(`"4m"`) + eventAt("12m", "pause", `who = "app-4"`, `for = "70s"`), "tune", "session_timeout_ms=90000", "Remains",
 		},
 		{
 			"a hang that blocks a rebalance gets no more time", fleetOf("java", 4, "6s", false), `group.protocol = "consumer"`,

@@ -52,7 +52,7 @@ func besideVerdict(t *tuning.Tune, headline *answer.Finding) []labelled {
 		assumed = append(assumed, "The outages in the table are without the backlog.")
 	}
 	return labels(labelled{"Cause", []string{cause(a)}}, labelled{"Try", better(a)}, labelled{"Result", []string{headline.Gain}},
-		labelled{"Effect", effect}, labelled{"Unsafe", []string{headline.Unsafe}}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
+		labelled{"Effect", effect}, labelled{"Remains", []string{headline.Unsafe}}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
 }
 
 // cause names the scenario's most harmful fault, and what removes it.

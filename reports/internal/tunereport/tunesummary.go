@@ -54,7 +54,7 @@ func tuneSummary(t *tuning.Tune, headline answer.Finding, o textfmt.TextOptions)
 				s.dropRows("Longest batch", true)
 			}
 		}},
-		{mostLines, func() { s.keepTexts("Warning", 1); s.keepTexts("Unsafe", 1) }},
+		{mostLines, func() { s.keepTexts("Warning", 1); s.keepTexts("Remains", 1) }},
 		{mostLines, func() { s.firstSentences("Warning", seeVerbose); s.firstSentences("Rollout", seeVerbose) }},
 		{mostLines, func() { s.keepTexts("KIP-848", 0) }},
 		{mostLines, func() { s.keepTexts("Simpler", 0) }},

@@ -107,7 +107,7 @@ func writeLabelled(p *textfmt.Page, all []labelled) {
 		p.Blank()
 	}
 	for _, l := range all {
-		if l.Label == "Warning" || l.Label == "Unsafe" {
+		if l.Label == "Warning" || l.Label == "Remains" {
 			l.Label = p.Warn(l.Label)
 		}
 		p.Labelled(l.Label, l.Texts...)
