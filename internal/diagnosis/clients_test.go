@@ -53,7 +53,7 @@ func TestReplacedStaticMemberIsNotCalledARestart(t *testing.T) {
 }
 
 func TestHeadlineIsNotTheGroupsTotal(t *testing.T) {
-	for others, want := range []string{"lost 1 member", "lost 1 member in one incident"} {
+	for others, want := range []string{"lost 1 member", "lost 1 member in its worst incident"} {
 		all := []finding.Incident{{Findings: findings{{Verdict: finding.Eviction, Summary: "lost 1 member", CountsLost: true}}}, {HealthyEvictions: others}}
 		if limitHeadline(all); all[0].Findings[0].Summary != want {
 			t.Errorf("got %q, want %q", all[0].Findings[0].Summary, want)

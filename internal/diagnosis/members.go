@@ -282,7 +282,7 @@ func limitHeadline(all []finding.Incident) {
 		case all[0].Count > 1:
 			f.Summary = fmt.Sprintf("had %d such incidents, and %s in the worst%s", all[0].Count, lost, emptied)
 		case i == 0 && slices.ContainsFunc(all[1:], lostMembers):
-			f.Summary = lost + " in one incident" + emptied
+			f.Summary = lost + " in its worst incident" + emptied
 		}
 	}
 }
