@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/internal/answer"
 	"simulate/internal/safety"
 )
 
@@ -36,6 +37,8 @@ func unsafe(a *safety.Assessment) string {
 func whyIncurable(a *safety.Assessment) (why string, rejected bool) {
 	switch {
 	case len(a.Incurable) == 0, a.Fatal != "":
+	case a.Costly && a.Cause != nil && a.Cause.Problem() == string(answer.CrashLoop):
+		return "A longer timeout would prolong each crash, so end the crash loop and tune again.", true
 	case a.Costly:
 		return "A longer timeout was rejected, because it prolongs the scenario's outages.", true
 	case a.PartlyCurable:
