@@ -49,3 +49,32 @@ func TestTuneDoesNotAskToCompareASettingThatRunFindsUseless(t *testing.T) {
 	wantAll(t, screenOf(t, "run", "app.toml"), "No gain: num.standby.replicas=1")
 	wantNone(t, screenOf(t, "tune", "app.toml"), "can matter more")
 }
+
+func TestTunePostponesALongerTimeoutUntilTheCrashLoopHasEnded(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(25), fleetOf("sarama", 5, "0s", false),
+		eventAt("6m", "crash-loop", `who = "app-3"`, `up = "70s"`, `down = "20s"`, `until = "16m"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), "Remains No acceptable timeout", "end the crash loop and tune again")
+}
+
+// One run of an autoscaler that follows the lag says little about the next.
+func TestRunRepeatsCooperativeRebalancingUnderALagAutoscaler(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, `duration = "25m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 16, rate = "100/s" }]`, fleetOf("librdkafka", 2, "5s", false)+`
+per-record = "45ms"
+on-revoke = "6s"
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 12, lag = 200, stabilization = "30s" }`, "")
+
+	for _, seed := range []string{"5", "6"} { // it gains much with the first, and little with the second
+		screen := flatOutput("run", "app.toml", "--verbose", "--seed", seed)
+
+		wantAll(t, screen, ") cooperative-sticky")
+		wantNone(t, screen, "No gain: cooperative-sticky")
+	}
+}

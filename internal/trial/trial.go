@@ -142,7 +142,8 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		r.Shown, r.Impact = &run, impact.Of(r.Scenario, &run, b.Group.Name, b.Startup)
 		before, after = []impact.Impact{impact.Of(b.Scenario, b.Shown, b.Group.Name, b.Startup)}, []impact.Impact{r.Impact}
 		// What cooperative rebalancing saves depends on how events overlap, which one run does not show.
-		overlaps := len(b.Scenario.Events) > 1 || slices.Contains(p.Faults, answer.SlowCallback)
+		followsLag := slices.ContainsFunc(remedy.Fleets(b.Scenario, b.Group.Name), remedy.FollowsLag)
+		overlaps := len(b.Scenario.Events) > 1 || slices.Contains(p.Faults, answer.SlowCallback) || followsLag
 		mayBeChance := p.ID == answer.Cooperative && overlaps || b.isLucky(before, baseline)
 		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {
 			if thinlySpread := 4*after[0].Downtime < 3*before[0].Downtime-time.Minute; thinlySpread && !p.Removal {
