@@ -288,7 +288,7 @@ func (g *group) lacking(out *Group) []string {
 		list = append(list, "the evicted consumers' logs, to see why their heartbeats stopped")
 	}
 	if t := &g.causes.tallies[SlowRejoin]; t.signs+t.stays > 0 && len(out.Clients) == 0 {
-		list = append(list, "the consumers' logs, to see which one rejoined late and why")
+		list = append(list, faultdetail.LateRejoins)
 	}
 	if out.headless() && !g.resumed {
 		list = append(list, faultdetail.EarlierLines)

@@ -84,6 +84,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 	replaced := func(f incident.Fault) bool { return f.Symptom == incident.SymptomReplaced && f.At == f.Until }
 	unusual := func(lack string) bool { return lack != faultdetail.EarlierLines && lack != faultdetail.DebugLog }
 	lacksTheUsual := len(missing) > 0 && !slices.ContainsFunc(missing, unusual) // almost every log lacks those
+	// Any eviction in the same episode then belongs to a lesser incident.
+	onlyWaited := f.Verdict == finding.Stuck && len(worst.Members) == 0
 	switch {
 	case f.Fatal:
 	case g.ClientView && f.Verdict == finding.NoProblem:
@@ -114,6 +116,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "The consumers' logs, to see why they left."
 	case len(f.Candidates) > 0 && f.Verdict.Problem() && f.Rank > 0 && len(g.Clients) == 0 && lacksTheUsual:
 		return "The consumers' logs and restart counts, to tell these causes apart."
+	case onlyWaited && len(f.Candidates) > 0 && slices.Contains(missing, faultdetail.LateRejoins):
+		return capitalized(faultdetail.LateRejoins) + "."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):
 		if slices.Contains(missing[1:], faultdetail.DebugLog) {
 			return capitalized(missing[0]) + ". The broker shows slow revocations only at DEBUG level."
