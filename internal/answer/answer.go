@@ -253,6 +253,7 @@ type Incident struct {
 type TestedFix struct {
 	Title      string // with a condition that the report has no room to explain; "" for the fix's own title
 	Effect     string // as tables show it
+	Condition  string // on which Effect depends, as a sentence without its subject; or ""
 	NoProgress []bool // for each hypothesis: the downtime is low only because the group commits nothing
 }
 

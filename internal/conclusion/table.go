@@ -76,6 +76,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.RaisePoll) && f.Effect == reproduce.Harmful && hasDetail(r, faultdetail.AfterRestart) {
 			row.Effect = canHarm
 		}
+		if f.ID == string(answer.RaiseSession) && f.Effect == reproduce.Harmful && outlastsSessions(r) && assumesStateless(r) {
+			row.Effect, row.Condition = canHarm, "can help if tasks have state. To test that, give --set restore-time."
+		}
 		if len(r.Current) > 1 || n != a.Try && mayBeCrashLoop(r) {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}

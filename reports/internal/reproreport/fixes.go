@@ -93,16 +93,30 @@ func (p *page) fixTable() {
 		notes = append(notes, "Each cell: mean downtime in partition-minutes / healthy evictions / rebalances.")
 	}
 	for _, i := range p.shown() {
+		if condition := p.a.Rows[i].Condition; condition != "" {
+			notes = append(notes, p.letter(i)+" "+condition)
+		}
 		for _, set := range r.Fixes[i].Outcomes[0].Set {
 			if setting, ok := strings.CutPrefix(set, "broker."); ok {
 				if key, _, _ := strings.Cut(setting, "="); r.Fixes[i].Guess != "" && !p.All { // its value rests on the guess
-					setting = "another " + key
+					setting = widerLimit(key)
 				}
 				notes = append(notes, p.letter(i)+" also needs "+setting+" on the brokers.")
 			}
 		}
 	}
 	p.table(t, notes)
+}
+
+// widerLimit words the change of a broker's limit without its value.
+func widerLimit(key string) string {
+	switch {
+	case strings.Contains(key, ".max."):
+		return "a higher " + key
+	case strings.Contains(key, ".min."):
+		return "a lower " + key
+	}
+	return "another " + key
 }
 
 func (p *page) fix() {
