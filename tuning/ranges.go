@@ -81,6 +81,30 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	return ranges
 }
 
+// tightSession returns the session timeout that the other commands propose for the longest pause, if the search chose a longer
+// one only for its margin. The backlog after a pause can use that up. Otherwise it returns 0.
+func (s *Search) tightSession(ctx context.Context, a *safety.Assessment) time.Duration {
+	if a.Ranges == nil || !a.Applies(answer.RaiseSession) || !s.blames(answer.Pause) {
+		return 0
+	}
+	of := s.best.cell.Loaded.Scenario
+	c := &s.blamedFleet(of).Plan.Config
+	proposed := answer.Covering(s.exposure(of).Pause, c.HeartbeatInterval)
+	if proposed >= c.SessionTimeout {
+		return 0
+	}
+	shorter := s.step(s.best, s.knobs.session, remedy.Span(proposed)).to
+	if shorter == nil || s.objection(ctx, s.best, shorter).reason != noMargin {
+		return 0
+	}
+	for i := range s.checks(shorter) { // the objection is only that of the first check
+		if s.fails(ctx, shorter, i) {
+			return 0
+		}
+	}
+	return proposed
+}
+
 // hasLittleToSpare reports whether a fault would exceed its limit if it lasted 20% longer.
 func hasLittleToSpare(fault, limit time.Duration) bool { return fault+fault/5 > limit }
 

@@ -56,7 +56,7 @@ func TestTunePostponesALongerTimeoutUntilTheCrashLoopHasEnded(t *testing.T) {
 	saveApp(t, underLoad(25), fleetOf("sarama", 5, "0s", false),
 		eventAt("6m", "crash-loop", `who = "app-3"`, `up = "70s"`, `down = "20s"`, `until = "16m"`))
 
-	wantAll(t, screenOf(t, "tune", "app.toml"), "Remains No acceptable timeout", "end the crash loop and tune again")
+	wantAll(t, screenOf(t, "tune", "app.toml"), "Remains No acceptable timeout", "(safety floor)", "end the crash loop and tune again")
 }
 
 // One run of an autoscaler that follows the lag says little about the next.

@@ -28,6 +28,8 @@ func unsafe(a *safety.Assessment) string {
 	for i := range faults {
 		if slices.Contains(a.Rare, faults[i]) {
 			faults[i] += " (rarely)"
+		} else if slices.Contains(a.Chosen.FailsFloor, faults[i]) { // the scenario may have no such fault
+			faults[i] += " (safety floor)"
 		}
 	}
 	return strings.TrimSpace("No " + settings + " prevents " + harm + " in " + strings.Join(faults, ", or in ") + ". " + why)

@@ -48,6 +48,7 @@ type Assessment struct {
 	Undecided    *Option  // the largest gain that depends on a guess
 
 	Redelivered int64         // the records that the chosen settings add to the redeliveries of one fault, if they are many
+	Tight       time.Duration // a shorter session timeout that also ends the evictions, but has no margin; or 0
 	AboveLimit  time.Duration // the session timeout that would outlast the longest pause, if the brokers refuse it; or 0
 
 	PartlyCurable    bool   // a longer timeout would prevent some evictions, but the judge finds it harmful in the script's failover

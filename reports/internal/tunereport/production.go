@@ -51,7 +51,11 @@ func besideVerdict(t *tuning.Tune, headline *answer.Finding) []labelled {
 	if a.Backlogged {
 		assumed = append(assumed, "The outages in the table are without the backlog.")
 	}
-	return labels(labelled{"Cause", []string{cause(a)}}, labelled{"Try", better(a)}, labelled{"Result", []string{headline.Gain}},
+	result := []string{headline.Gain}
+	if a.Tight > 0 {
+		result = append(result, "A session timeout of "+metrics.Brief(a.Tight)+" also ends the evictions, but not if the faults last 1.5 times as long.")
+	}
+	return labels(labelled{"Cause", []string{cause(a)}}, labelled{"Try", better(a)}, labelled{"Result", result},
 		labelled{"Effect", effect}, labelled{"Remains", []string{headline.Unsafe}}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
 }
 
