@@ -1,0 +1,85 @@
+package main
+
+import (
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// The logs do not show whether tasks have state, and that decides the effect.
+func TestALongerSessionForStaticStreamsIsHarmfulOnlyWithoutState(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "20m"
+topic = [{ name = "t", partitions = 12, rate = "300/s" }]
+event = [{ at = "6m", do = "rollout", who = "fraud", kind = "statefulset" }]
+[[fleet]]
+name = "fraud"
+topics = ["t"]
+start.every = "400ms"
+per-record = "2ms"
+config.restore-time = "40s"
+pod.kind = "statefulset"
+`+fleetOf("streams", 4, "70s", true))
+	saveLogOfApp(t)
+
+	screen := screenOf(t, "reproduce", "server.log", "-o", "stateless.toml")
+
+	wantAll(t, screen, "CAN HARM", "B can help if tasks have state")
+	wantNone(t, screen, "HARMFUL")
+
+	screen = screenOf(t, "reproduce", "server.log", "-o", "stateful.toml", "--set", "restore-time=40s", "--verbose")
+
+	wantAll(t, screen, "session.timeout.ms=2m")
+	wantNone(t, screen, "CAN HARM", "can help if tasks have state")
+}
+
+// The backlog after a pause blocks aiokafka's event loop too, which uses up the margin of the timeout that run proposes.
+func TestTuneSaysWhyItsSessionIsLongerThanThatOfRun(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	load := "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"20/s\" }]"
+	pauses := eventAt("3m", "pause", `who = "any(app)"`, `for = "18s"`, `every = "200s"`, "times = 4")
+	saveApp(t, load, fleetOf("aiokafka", 4, "0s", false)+"\nper-record = \"20ms\"", pauses)
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "session.timeout.ms=30s")
+	wantAll(t, screenOf(t, "tune", "app.toml"), "session_timeout_ms=45000", "A session timeout of 30s also ends the evictions")
+
+	saveApp(t, load, fleetOf("java", 4, "0s", false)+"\nconfig.session.timeout.ms = \"10s\"", pauses)
+
+	wantNone(t, screenOf(t, "tune", "app.toml"), "also ends the evictions")
+}
+
+func TestAnalyzeAsksForTheEvidenceOfItsWorstIncident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(25), fleetOf("spring", 5, "20s", false),
+		eventAt("5m", "stall", `who = "app-2"`, `for = "4m"`)+eventAt("320s", "scale", `who = "app"`, "to = 6")+
+			eventAt("16m", "restart", `who = "app-4"`, "graceful = false", `down = "2m"`))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "STUCK REBALANCE", "Collect The consumers' logs, to see which one rejoined late")
+}
+
+func TestTheHeadlineSaysWhenItAddsUpSeveralStops(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(24), fleetOf("librdkafka", 6, "4s", false),
+		eventAt("12m", "rolling-restart", `who = "app"`, "graceful = false", `down = "8s"`, `gap = "30s"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "consumed nothing for", "in all (stuck")
+
+	saveApp(t, underLoad(12), fleetOf("java", 4, "0s", false),
+		eventAt("5m", "stall", `who = "app-2"`, `for = "4m"`)+eventAt("320s", "scale", `who = "app"`, "to = 5"))
+
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+
+	wantAll(t, screen, "consumed nothing for")
+	wantNone(t, screen, "in all")
+}
+
+func TestReproduceSaysWhichWayABrokerLimitHasToMove(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(15), fleetOf("java", 4, "0s", false)+"\nconfig.group.protocol = \"consumer\"",
+		eventAt("5m", "pause", `who = "app-2"`, `for = "55s"`))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "needs a higher group.consumer.max.session.timeout.ms")
+}
