@@ -20,6 +20,7 @@ type Case struct {
 	Static           bool // the members have instance IDs
 	Renamed          bool // a replacement gets another instance ID, as in a Deployment
 	RandomID         bool // so does each restarted process, because it generates the ID
+	NewID            bool // an event starts a process with another instance ID
 	StaysOnClose     bool // the client sends no LeaveGroup when it closes
 	Stateful         bool // restoring a task elsewhere takes longer than waiting for its restart
 	Refused          bool // a restarted process failed because its old member still had the instance ID
@@ -149,8 +150,8 @@ func (c Case) faultFixes() []FixID {
 		add(c.LowLagThreshold, RaiseLagThreshold)
 		add(c.Autoscaled && !onlyStaleMembers, Stabilize)
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)
-		add(c.Renamed && c.RandomID, NamedInstance)
-		add(c.Static && c.Renamed && !c.RandomID, StableInstance)
+		add(c.Renamed && (c.RandomID || c.NewID), NamedInstance)
+		add(c.Static && c.Renamed && !c.RandomID && !c.NewID, StableInstance)
 		add(c.Static && c.SessionExpired && c.Returned && !c.Renamed, RestartSooner, RaiseSession)
 		add(c.Static && c.SessionExpired && !c.Returned && !c.Renamed && !c.Autoscaled, RemoveMember)
 		add(c.Static && !c.InCallbacks, Dynamic)

@@ -32,6 +32,7 @@ type process struct {
 	stop     *Occurrence   // an event that tells it to exit
 	exit     *Occurrence   // its exit, from when it begins to close until it starts again
 	rival    *Occurrence   // another process took its instance ID
+	ousted   *process      // the process whose instance ID it took
 	assigned clock.Time    // when it last got partitions
 	joining  bool          // it has sent a JoinGroup since then
 	leaving  bool          // it has sent a LeaveGroup
@@ -165,6 +166,10 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 		}
 	}
 	p.resume(e.At, "")
+	// Stopping one of two processes that share an instance ID ends that fault, so the stale member belongs to it.
+	if exit.Kind.Planned() {
+		exit = cmp.Or(p.contest(), exit)
+	}
 	exit = cmp.Or(obstacle, exit)
 	for _, id := range slices.Backward(p.members) {
 		if m := f.members[id]; m.gone {
@@ -417,8 +422,16 @@ func (p *process) reason(now clock.Time) *Occurrence {
 func (p *process) replacedBy(other *process, running bool, at clock.Time) {
 	if p != other && running && p.exit == nil {
 		p.rival = &Occurrence{Kind: answer.DuplicateID, Who: other.name, At: at, Until: at, Detail: p.name}
-		p.why, other.why = p.rival, p.rival
+		p.why, other.why, other.ousted = p.rival, p.rival, p
 	}
+}
+
+// contest returns the fault in which the process took an instance ID, if its owner still runs without partitions. Otherwise it is nil.
+func (p *process) contest() *Occurrence {
+	if owner := p.ousted; owner != nil && p.group.running[owner] && owner.rival != nil && owner.assigned <= owner.rival.At {
+		return owner.rival
+	}
+	return nil
 }
 
 // behindError returns the fault that made the client throw.

@@ -152,6 +152,14 @@ func (x Subject) SkipsNewRecords() bool {
 	return x.Group.Records != nil && x.Group.Records.Skipped.NewPartitions > 0 && slices.ContainsFunc(x.Fault.Occurrences, adds)
 }
 
+// returnsWithNewID reports whether the worst exit left a member to expire, although an event had started its process again.
+func (x Subject) returnsWithNewID() bool {
+	worst := x.Fault.Worst()
+	setsID := func(e scenario.Event) bool { return e.Instance != nil }
+	expiredAfterReturn := func(r harm.Removal) bool { return r.Of == worst && worst.Away() > 0 && worst.At.Add(worst.Away()) < r.At }
+	return slices.ContainsFunc(x.Scenario.Events, setsID) && slices.ContainsFunc(x.Fault.Removals, expiredAfterReturn)
+}
+
 // Case returns the circumstances that decide the fixes for the subject's fault.
 func (x Subject) Case() answer.Case {
 	fault, worst := x.Fault, x.Fault.Worst()
@@ -245,7 +253,8 @@ func (x Subject) Case() answer.Case {
 		c.LongPoll = longStall && !c.Rated && f.Plan.Config.MaxPollInterval > fault.Longest()
 		c.Static, c.RandomID, c.StaysOnClose = f.Static, f.RandomInstanceID, LeaveKey(f) != ""
 		c.Stateful = f.Plan.Config.Streams.RestoreTime >= max(harm.Noticeable, worst.Away())
-		c.Renamed = c.RandomID || f.Static && !f.SharedInstanceID && x.Scenario.IsDeployment(f)
+		c.NewID = f.Static && x.returnsWithNewID()
+		c.Renamed = c.RandomID || c.NewID || f.Static && !f.SharedInstanceID && x.Scenario.IsDeployment(f)
 		// More time to close gains nothing if the member keeps its place anyway.
 		keepsPlace := c.Renamed || c.Static && !f.Plan.Config.ConsumerProtocol
 		c.GraceExpired = c.GraceExpired && !keepsPlace

@@ -175,6 +175,8 @@ func (g *group) staleMember(fault *harm.Fault) string {
 		return ""
 	case c.Renamed && c.RandomID:
 		return "Each process generates a new group.instance.id, so it joins as another member."
+	case c.Renamed && c.NewID:
+		return "It returned with another group.instance.id, so it joined as another member."
 	case c.Renamed:
 		return "A Deployment gives each new pod a new group.instance.id; a StatefulSet keeps the ID."
 	case c.Static:
