@@ -17,7 +17,7 @@ import (
 	"simulate/sim/metrics"
 )
 
-const noMembers, thenHadNone = "no members", ", and then had no members"
+const noMembers, thenHadNone = finding.NoMembers, ", and then had no members"
 
 // manyStops is how often a group has to stop for that to be its habit, as under an autoscaler that scales to zero.
 const manyStops = 3
@@ -80,6 +80,9 @@ func precedes(f *incident.Fault, s incident.Span) bool {
 
 // gapOutweighs reports whether a stop of the whole group cost more than the fault of a finding that was over by then.
 func (d *diagnoser) gapOutweighs(lead *result) bool {
+	if lead.Unharmed && d.planned == nil {
+		return true
+	}
 	if lead.Rank == 0 || lead.class == root || d.stillStuck() || len(d.timesWithoutMembers()) >= manyStops {
 		return false
 	}

@@ -43,7 +43,9 @@ func (d *diagnoser) coordinatorLost() findings {
 	case f != nil && d.unharmedByMoves():
 		e.Cause += " " + d.describeGap(f)
 		e.Fixes = d.client.fixes(answer.CheckBrokers)
-		return found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
+		kept := found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
+		kept[0].Unharmed = d.TimeIn[incident.Elsewhere] <= incident.LateJoin
+		return kept
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
 }

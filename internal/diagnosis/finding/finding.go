@@ -78,11 +78,16 @@ const Daily = "daily"
 // Startup is the Title of a group's first rebalances.
 const Startup = "normal startup"
 
+// NoMembers is the Title of a long time in which a group had no members.
+const NoMembers = "no members"
+
 // Compare orders incidents, the worst first. analyze and reproduce rank both incidents and groups by it.
 func Compare(a, b *Incident) int {
 	level := func(i *Incident) int {
 		verdict := i.Findings[0].Verdict
-		return slices.Index([]bool{i.Ongoing, verdict.Problem(), !i.Routine, verdict == NoProblem, true}, true)
+		didHarm := verdict.Problem() && !i.Findings[0].Unharmed
+		emptied := !i.Routine && slices.ContainsFunc(i.Findings, func(f Finding) bool { return f.Title == NoMembers })
+		return slices.Index([]bool{i.Ongoing, didHarm, emptied, verdict.Problem(), !i.Routine, verdict == NoProblem, true}, true)
 	}
 	urgency := func(i *Incident) int { return slices.Index(Verdicts(), i.Findings[0].Verdict) }
 	// Of incidents without a problem, one that may be a fault says the most about the group, and its startup the least.
@@ -147,6 +152,7 @@ type Finding struct {
 
 	CountsLost bool // the summary counts the members that this incident lost
 	Inferred   bool // the verdict rests on commit times, and no log confirms it
+	Unharmed   bool // the log shows a fault, but no harm from it
 	Fatal      bool // an error in the application stopped the member of its fault
 }
 
