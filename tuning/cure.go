@@ -223,11 +223,21 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	}
 	runs := func(c safety.Check) []impact.Impact { return safety.Impacts(s.faults.Sample(ctx, c.Fault, c.Runs)) }
 	after := runs(s.checks(to)[i])
-	effect := impact.Judge(runs(s.checks(from)[i]), after, safety.Partitions(now, s.group()))
+	effect := impact.Judge(runs(s.checks(s.beforeLongerSession(from, to))[i]), after, safety.Partitions(now, s.group()))
 	if s.cause != nil && s.cause.Blame.BlockingStall() && s.toleratesLongerStall(now, to.cell.Loaded.Scenario) {
 		return effect != answer.Helps || impact.Stuck.Mean(after) > 0 // unless only the evictions started those rebalances
 	}
 	return effect == answer.Harmful || loops && effect == answer.TradeOff
+}
+
+// beforeLongerSession returns the settings with which to compare a cure. If it adds to an earlier increase of the session timeout,
+// both count as one change, as in the other commands. The second step alone would seem to cost much for the few evictions left.
+func (s *Search) beforeLongerSession(from, to *candidate) *candidate {
+	k := s.knobs.session
+	if k < 0 || from.cell.Point[k] == to.cell.Point[k] || from.cell.Point[k] == s.present.cell.Point[k] {
+		return from
+	}
+	return cmp.Or(s.step(from, k, s.present.cell.Point[k]).to, from)
 }
 
 // leavesItToProbe reports whether a session timeout only seems to cure a pause, because the liveness probe now kills the
