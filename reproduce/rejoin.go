@@ -176,7 +176,7 @@ func (d *draft) watchTopics() {
 	why := "lets the leader notice a topic change at the logged time"
 	for _, f := range d.fleets {
 		profile, _ := consumers.FindProfile(f.client.value)
-		if profile.Has("WatchPartitionChanges") {
+		if profile.Name == "kafka-go" {
 			f.settings = set(f.settings, setting{"WatchPartitionChanges", "true", assumed, why})
 			f.settings = set(f.settings, setting{"PartitionWatchInterval", `"500ms"`, assumed, why})
 		} else if profile.Has(metadataMaxAge) {

@@ -55,8 +55,8 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 			return answer.Clause(clientOf(r), answer.ShortenBatches) // its heartbeats need the event loop
 		}
 	}
-	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash.
-	staysOnClose := tested(r, answer.LeaveOnClose)
+	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash unless it keeps repeating.
+	staysOnClose := tested(r, answer.LeaveOnClose) && firstDetail(r) != faultdetail.Loop
 	if !known || fault == incident.FaultRestart && staysOnClose {
 		return ""
 	}
