@@ -31,7 +31,7 @@ func (f *tuneFlags) next(c *cobra.Command, source check.Source, r *reports.Tune,
 		return nextLines("run", textfmt.ShellWord(f.out))
 	case r.Production.IsDaily() && r.Production.Better != nil && !f.fromConfiguration:
 		return f.nextDiff(name, r.Production.Better.Changes...)
-	case r.Command != nil && !r.Production.WorsensCause() && !r.Production.WaitsOutStall() && !r.Production.AwaitsBrokers():
+	case r.Command != nil && !r.Production.CauseComesFirst():
 		return again("--apply")
 	case r.Protocols != nil && r.Protocols.Migrate, f.report != "":
 		return again("--verbose")

@@ -122,6 +122,15 @@ func (a *Assessment) WaitsOutStall() bool {
 		a.Daily.Rated == 0 && a.Daily.Chosen > a.Daily.Current*9/10
 }
 
+// CauseComesFirst reports whether the chosen settings should wait until the scenario's cause is fixed.
+func (a *Assessment) CauseComesFirst() bool {
+	if a == nil {
+		return false
+	}
+	besideError := a.Cause != nil && a.Cause.Blame.Fault == answer.ClientError && a.IsMinor()
+	return besideError || a.WorsensCause() || a.WaitsOutStall() || a.AwaitsBrokers()
+}
+
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.
 func (a *Assessment) IsMinor() bool {
 	if a.Daily == nil {
