@@ -69,6 +69,10 @@ func Harm(faults []Fault) float64 {
 			if slices.Equal(f.Kinds, []FaultKind{FaultSlow}) { // the session of a static member expires after its poll timeout
 				own = f.idle(f.patience() + f.Timeout)
 			}
+		case SymptomLeft:
+			if f.Kinds[0] == FaultSlow && len(faults) >= leastLoop { // a loop of poll timeouts whose reason the client does not give
+				own = f.idle(f.patience())
+			}
 		case SymptomLateJoin:
 			if !f.Peer && !f.ordinaryWait() { // the late member's own fault has the cost
 				own = elapsed(f.At, f.Until)
