@@ -168,7 +168,7 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 	p.resume(e.At, "")
 	// Stopping one of two processes that share an instance ID ends that fault, so the stale member belongs to it.
 	if exit.Kind.Planned() {
-		exit = cmp.Or(p.contest(), exit)
+		exit = cmp.Or(p.contest(e.At), exit)
 	}
 	exit = cmp.Or(obstacle, exit)
 	for _, id := range slices.Backward(p.members) {
@@ -426,12 +426,18 @@ func (p *process) replacedBy(other *process, running bool, at clock.Time) {
 	}
 }
 
-// contest returns the fault in which the process took an instance ID, if its owner still runs without partitions. Otherwise it is nil.
-func (p *process) contest() *Occurrence {
-	if owner := p.ousted; owner != nil && p.group.running[owner] && owner.rival != nil && owner.assigned <= owner.rival.At {
-		return owner.rival
+// contest returns the fault in which the process took an instance ID, if its owner still runs without partitions or waits
+// for a restart. Otherwise it is nil.
+func (p *process) contest(now clock.Time) *Occurrence {
+	const longestRestart = 6 * time.Minute // in CrashLoopBackOff
+	owner := p.ousted
+	if owner == nil || owner.rival == nil || owner.assigned > owner.rival.At {
+		return nil
 	}
-	return nil
+	if !p.group.running[owner] && now.Sub(owner.rival.At) > longestRestart {
+		return nil
+	}
+	return owner.rival
 }
 
 // behindError returns the fault that made the client throw.
