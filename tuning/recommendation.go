@@ -177,8 +177,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	} else if stalls && s.exposure(now).Poll.Failure && !r.Production.Applies(answer.RaisePoll) {
 		r.Production.Hangs = s.cause.Blame.HealthyEvictions == 0
 		if s.hasPollTimeout() {
-			r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day) "+
-				"and let it outlast the run.")
+			r.Warnings = append(r.Warnings, untestedPoll)
 		}
 	}
 	scriptsStall := slices.ContainsFunc(remedy.Events(now, s.group()), func(e scenario.Event) bool { return e.Do == scenario.Stall })

@@ -109,7 +109,7 @@ func (s *Search) Run(ctx context.Context) (Tune, Settings, error) {
 	if a := s.report.Production; a != nil {
 		a.ShortRuns = s.shortRuns
 		if a.Better = s.betterThanChosen(ctx, a); a.Better != nil {
-			s.dropMeasuredWarnings(a.Better.Changes)
+			s.dropMeasuredWarnings(a.Better.ID, a.Better.Changes)
 		}
 		s.report.Cut = ctx.Err() != nil
 		if s.ProfileTimeouts && !s.report.Cut {

@@ -80,7 +80,7 @@ func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runne
 	if tested := run.Advice.Group(g.Name); tested != nil {
 		for _, o := range tested.Options {
 			if o.Effect == answer.NoGain {
-				s.dropMeasuredWarnings(o.Changes)
+				s.dropMeasuredWarnings(o.ID, o.Changes)
 			}
 		}
 	}
@@ -124,8 +124,13 @@ func notSearched(key, values string) string {
 	return key + " was not searched and can matter more. Compare it with simulate sweep --param " + key + "=" + values + "."
 }
 
+const untestedPoll = "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day) and let it outlast the run."
+
 // dropMeasuredWarnings removes the warnings that ask to compare a setting which an option has measured.
-func (s *Search) dropMeasuredWarnings(changes []string) {
+func (s *Search) dropMeasuredWarnings(id answer.FixID, changes []string) {
+	if id == answer.LowerPoll {
+		s.report.Warnings = slices.DeleteFunc(s.report.Warnings, func(w string) bool { return w == untestedPoll })
+	}
 	for _, f := range s.fleets(s.best.cell.Loaded.Scenario) {
 		key, values := remedy.FrameworkParam(f)
 		if slices.ContainsFunc(changes, func(change string) bool { return strings.Contains(change, "."+key+"=") }) {

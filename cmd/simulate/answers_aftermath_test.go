@@ -113,3 +113,45 @@ topic = [{ name = "t", partitions = 12, rate = "100/s" }]`, fleetOf("librdkafka"
 	wantAll(t, screen, "FIX THE CAUSE", "The gain is small")
 	wantNone(t, screen, "--apply")
 }
+
+// Java exits when it is fenced, so the owner of the ID is in CrashLoopBackOff when the duplicate stops.
+func TestTheRollbackOfADuplicateIDWhileItsOwnerIsDown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", underLoad(22)+`
+fleet = [
+  { name = "blue", group = "app", topics = ["t"], count = 3, static = true, boot = "8s", pod.kind = "statefulset" },
+  { name = "green", group = "app", topics = ["t"], count = 1, start.at = "7m", boot = "8s", pod.kind = "statefulset" },
+]
+`+eventAt("6m", "start", `who = "green-1"`, `config.group.instance.id = "blue-1"`)+eventAt("14m", "stop", `who = "green-1"`))
+
+	screen := screenOf(t, "run", "app.toml")
+
+	wantAll(t, screen, "Give each process its own group.instance.id")
+	wantNone(t, screen, "deployment or restart")
+}
+
+// kafka-python gives no reason for its poll timeouts. The rollback's rebalances wait for the last long batches.
+func TestALoopOfLeavesOutranksTheSlowRebalancesOfItsRollback(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, `duration = "28m"
+topic = [{ name = "t", partitions = 12, rate = "40/s" }]`, fleetOf("kafka-python", 4, "3s", false)+`
+per-record = "60ms"
+config.enable.auto.commit = false`,
+		eventAt("5m", "rolling-restart", `who = "app"`, "batch = 4", `down = "2m"`, "config.max.poll.interval.ms = 20000")+
+			eventAt("16m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "10s"`, "config.max.poll.interval.ms = 300000"))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "FREQUENT REBALANCES", "as after a poll timeout of that length")
+}
+
+func TestTuneDoesNotAskForATestOfThePollIntervalThatItMeasured(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(24), fleetOf("spring", 4, "20s", false)+`
+per-record = "2ms"
+pod.liveness = { initial-delay = "40s", poll-within = "90s" }`, eventAt("5m", "stall", `who = "app-2"`, `for = "1h"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "Try max.poll.interval.ms=1m")
+	wantNone(t, screen, "To test one")
+}

@@ -73,7 +73,7 @@ var (
 	ShortenCallback = define("shorten-callback", "Move slow work out of the rebalance callbacks", "")
 	AwaitJoin       = define("await-join", "Give poll() a timeout_ms that outlasts a rebalance, and do no work after an empty poll", "")
 	CloseOnExit     = define("close-on-exit", "$close on SIGTERM, within the grace period",
-		"This cannot help after an OOM kill")
+		"This cannot help after an OOM kill or a hang")
 	LeaveOnClose   = define("leave-on-close", "Make this client leave the group when it closes", "")
 	RestartSooner  = define("restart-sooner", "Restart static members well within $session", "")
 	SecondConsumer = define("second-consumer", "Run a second consumer, so that one can take over", "")

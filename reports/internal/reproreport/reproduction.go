@@ -179,7 +179,7 @@ func (p *page) sentences(text string) string {
 func (p *page) blocker(b *reproduce.Blocker) {
 	cause, fix := p.sentences(b.Cause), b.Fix
 	if b.Simulated {
-		fix += " No consumer timeout lets a rebalance finish until then."
+		fix += " No consumer timeout prevents this fault."
 	} else {
 		cause += " The scenario does not simulate this fault itself."
 	}
