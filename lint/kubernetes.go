@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"simulate/internal/answer"
@@ -38,6 +39,28 @@ func (v *view) staticDeployments() {
 			v.report(fleetKey(i, "static"), toDynamic(f, "use a StatefulSet, or %s"),
 				"%s is a Deployment, so each new pod has a new group.instance.id. Each old member keeps its partitions "+
 					"for up to its %s session timeout", f.Name, in(f.Plan.Config.SessionTimeout))
+		}
+	}
+}
+
+func eventNamesReplacedPod(v *view) {
+	const longestRollout = 2 * time.Minute // a fault that follows sooner can be meant for an old pod
+	for i := range v.Events {
+		e := &v.Events[i]
+		if e.Do != scenario.Drop && e.Do != scenario.Delay { // the run warns if another fault finds no process
+			continue
+		}
+		for _, who := range e.Who {
+			fleet := scenario.Selector{Kind: scenario.ByFleet, Name: fleetName(who.Name)}
+			replacedIt := func(o scenario.Event) bool {
+				return renamesPods(&o) && slices.Contains(o.Who, fleet) && o.At+longestRollout < e.At
+			}
+			if who.Kind == scenario.ByMember && slices.ContainsFunc(v.Events, replacedIt) {
+				v.report(eventKey(i, "who"), cure{instead: "select it with any(" + fleet.Name + ")"},
+					"this %s names %s, but the rollout renames the pods. It may hit a pod with some settings only, which distorts "+
+						"their comparison", e.Do, who.Name)
+				break
+			}
 		}
 	}
 }

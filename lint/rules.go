@@ -515,6 +515,15 @@ var runRules = []Rule{
 		check:   runEndsBeforeRefresh,
 	},
 	{
+		ID: "event-names-replaced-pod", Severity: Warning,
+		Summary: "a fault names a pod of a Deployment after its rollout",
+		Why: "New pods get other names, which depend on the timing. The fault may hit a pod with one setting and none with " +
+			"another, so their results cannot be compared.",
+		Instead: "Select the pod with any(FLEET).",
+		Sources: []string{"https://kubernetes.io/docs/concepts/workloads/controllers/deployment/"},
+		check:   eventNamesReplacedPod,
+	},
+	{
 		ID: "run-ends-before-eviction", Severity: Note,
 		Summary: "the run ends before a killed member is removed",
 		Why:     "The rebalance after a crash starts only when the session expires.",

@@ -179,7 +179,7 @@ func staticIDChanges(v *view) {
 			continue
 		}
 		for _, at := range v.fleetsOf(e.Who) {
-			if f := &v.Fleets[at]; f.Static {
+			if f := &v.Fleets[at]; f.Static && v.ranBefore(e.At, f, e.Who[0].Name) {
 				v.report(eventKey(i, "config.group.instance.id"), cure{instead: "keep the instance ID across restarts"},
 					"%s restarts with a different group.instance.id and joins as a new member. The old member keeps its "+
 						"partitions until its %s session timeout expires", e.Who[0].Name, in(f.Plan.Config.SessionTimeout))
@@ -248,6 +248,11 @@ func (v *view) endedBefore(at time.Duration, member string) bool {
 		return (e.Do == scenario.Stop || e.Do == scenario.Kill) && e.At < at &&
 			slices.ContainsFunc(e.Who, func(s scenario.Selector) bool { return s.Name == member || s.Name == fleetName(member) })
 	})
+}
+
+// ranBefore reports whether a member of a fleet can have had a process before a time.
+func (v *view) ranBefore(at time.Duration, f *scenario.Fleet, member string) bool {
+	return f.Count > 0 && f.StartAt < at || v.endedBefore(at, member)
 }
 
 // takeCloseOptions reports whether all whom an event may act on can say at close() whether to leave.
