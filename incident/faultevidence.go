@@ -259,6 +259,7 @@ func (g *group) faults(f *Fold) []Fault {
 	noteRetired(all, joined)
 	g.noteScaleDown(all)
 	noteReplacedBefore(all)
+	noteContestedExpiry(all)
 	noteJoinRetries(all)
 	if len(g.stored.removals.list()) == 0 { // records do not tell a leave from an eviction
 		noteSameDelay(all)

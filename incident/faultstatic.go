@@ -196,6 +196,21 @@ func noteReplacedBefore(all []Fault) {
 	}
 }
 
+// noteContestedExpiry doubts that an expired member survived, if two processes had just shared its instance ID. The one that
+// rejoins may be the other.
+func noteContestedExpiry(all []Fault) {
+	for i := range all {
+		f := &all[i]
+		contested := func(o Fault) bool {
+			return o.Symptom == SymptomFenced && o.Kinds[0] == FaultDuplicate && o.Client == f.Client && o.At <= f.At
+		}
+		if f.Symptom == SymptomExpired && f.Client != "" && f.Kinds[0] == FaultPause && slices.ContainsFunc(all, contested) {
+			f.Evidence = f.subject() + " was evicted when its session expired."
+			f.conclude("Two processes had its instance ID, so one of them may have been stopped.", FaultRestart, FaultPause, FaultNetwork)
+		}
+	}
+}
+
 // firstJoins returns when each instance ID joined, or NoTime if it was a member before the log.
 func firstJoins(classic []clue, changes []change) map[string]logs.Instant {
 	joined := map[string]logs.Instant{}
