@@ -140,6 +140,9 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 			v.Progress(v.tried)
 		}
 	}
+	if err == nil && len(results) > 0 {
+		advice.Usual, err = bench.Understated(v.ctx, advice.Current)
+	}
 	v.found.Runs += bench.Runs
 	advice.Jittered = bench.Jittered
 	stable.Sort(results, func(a, b trial.Result) int { return cmp.Compare(a.Downtime, b.Downtime) })

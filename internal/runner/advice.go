@@ -85,6 +85,8 @@ type GroupAdvice struct {
 	Jittered int      // jittered runs behind each effect
 	Startup  bool     // downtime includes the startup, because the first rebalance was stuck
 	Untried  int      // changes left out to bound the number of runs
+
+	Usual time.Duration // the mean downtime of the jittered runs, if the report's run has far less; otherwise 0
 }
 
 // Option is one change with its result on the report's seed.

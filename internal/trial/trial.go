@@ -194,6 +194,19 @@ func (b *Bench) isLucky(shown, usual []impact.Impact) bool {
 	return downtime.Mean(usual) > 2*downtime.Mean(shown)+downtime.Noise
 }
 
+// Understated returns the usual downtime if that is several times that of the shown run. Otherwise it returns 0.
+func (b *Bench) Understated(ctx context.Context, shown impact.Impact) (time.Duration, error) {
+	runs, err := b.Baseline(ctx)
+	if err != nil {
+		return 0, err
+	}
+	usual := time.Duration(impact.Downtime(b.Group.Partitions).Mean(runs) * float64(time.Second))
+	if usual < 4*shown.Downtime+time.Minute {
+		return 0, nil
+	}
+	return usual, nil
+}
+
 func (b *Bench) judge(p *remedy.Proposal, before, after []impact.Impact) answer.Effect {
 	if p.ID == answer.TolerantProbe {
 		before, after = impact.KilledAsHealthy(before), impact.KilledAsHealthy(after)
@@ -208,6 +221,7 @@ func (b *Bench) judge(p *remedy.Proposal, before, after []impact.Impact) answer.
 func keepsHeartbeats(id answer.FixID) bool {
 	return slices.Contains([]answer.FixID{
 		answer.FewerRecords, answer.ShortenBatches, answer.ShortenCallback, answer.RaiseGrace, answer.ImmediateStop,
+		answer.LeaveOnClose,
 	}, id)
 }
 
