@@ -89,7 +89,7 @@ fleet = [
 		eventAt("21m", "partitions", `topic = "t"`, "count = 24"))
 	saveLogOfApp(t)
 
-	wantAll(t, screenOf(t, "tune", "app.toml"), "KIP-848 Not for this cause", "a lower metadata.max.age.ms")
+	wantAll(t, screenOf(t, "tune", "app.toml"), "Refresh metadata more often", "KIP-848 Not for this cause", "a lower metadata.max.age.ms")
 
 	screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
 	written, err := os.ReadFile("incident.toml")
@@ -154,4 +154,34 @@ pod.liveness = { initial-delay = "40s", poll-within = "90s" }`, eventAt("5m", "s
 
 	wantAll(t, screen, "Try max.poll.interval.ms=1m")
 	wantNone(t, screen, "To test one")
+}
+
+func TestAnalyzeDoubtsThatAStoppedDuplicateWasHealthy(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(20), fleetOf("franz-go", 4, "0s", true), restartAs("5", "app-1")+eventAt("12m", "stop", `who = "app-4"`))
+
+	screen := screenOf(t, "analyze", "server.log", "--verbose")
+
+	wantAll(t, screen, "Two processes had its instance ID, so one of them may have been stopped")
+	wantNone(t, screen, "shows that the process survived")
+}
+
+func TestTheFirstFixUndoesAChangeThatTightenedTheLimit(t *testing.T) {
+	for _, c := range []struct{ change, event, fix string }{
+		{"max.poll.interval.ms = 20000", "stall", "Fix Set max.poll.interval.ms back to 5m"},
+		{"session.timeout.ms = 10000", "pause", "Fix Set session.timeout.ms back to 45s"},
+		{"session.timeout.ms = 10000\nconfig.max.poll.interval.ms = 20000", "pause", "Fix Set session.timeout.ms back to 45s"},
+	} {
+		t.Chdir(t.TempDir())
+		saveApp(t, underLoad(15), fleetOf("java", 3, "0s", false),
+			eventAt("2m", "rolling-restart", `who = "app"`, `down = "2s"`, `gap = "10s"`, "config."+c.change)+
+				eventAt("8m", c.event, `who = "app-1"`, `for = "30s"`))
+
+		screen := screenOf(t, "run", "app.toml", "--no-verify")
+
+		wantAll(t, screen, c.fix)
+		if c.event == "pause" {
+			wantNone(t, screen, "max.poll.interval.ms back")
+		}
+	}
 }

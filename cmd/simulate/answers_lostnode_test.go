@@ -57,7 +57,7 @@ func TestTuneSaysThatAGracefulBrokerRestartRarelyEvictsKafkaGo(t *testing.T) {
 	saveApp(t, "duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 15, rate = \"150/s\" }]\nbrokers.count = 3",
 		"client = \"kafka-go\"\ncount = 5\nper-record = \"3ms\"\nboot = \"go\"", "")
 	screen := screenOf(t, "tune", "app.toml")
-	wantAll(t, screen, "in a crash of the coordinator's broker, or in a restart of the coordinator's broker (rarely)")
+	wantAll(t, screen, "in a crash of the coordinator's broker (safety floor), or in a restart of the coordinator's broker (rarely)")
 }
 
 func TestALongerSessionIsNoAdviceBesideExitsWithoutLeaveGroup(t *testing.T) {

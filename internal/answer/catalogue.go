@@ -51,6 +51,7 @@ var (
 	StableInstance = define("stable-instance-id", "Use a StatefulSet, so that each $instance survives a restart", "")
 	UniqueInstance = define("unique-instance-id",
 		"Give each process its own $instance, and stop the old process before its replacement starts", "")
+	UndoChange      = define("undo-change", "Undo that change of the settings", "")
 	ManualCommit    = define("manual-commit", "Set enable.auto.commit=false and commit after each batch", "")
 	RefreshMetadata = define("refresh-metadata",
 		"Refresh metadata more often (metadata.max.age.ms in Java) to discover new partitions sooner", "")

@@ -12,16 +12,27 @@ import (
 var limits = []struct {
 	key   string
 	value func(*consumers.Config) string
+	room  func(*consumers.Config) int64 // the more, the rarer an eviction
 }{
-	{SessionKey, func(c *consumers.Config) string { return Span(c.SessionTimeout) }},
-	{PollKey, func(c *consumers.Config) string { return Span(c.MaxPollInterval) }},
-	{RecordsKey, func(c *consumers.Config) string { return strconv.Itoa(c.MaxPollRecords) }},
+	{
+		SessionKey, func(c *consumers.Config) string { return Span(c.SessionTimeout) },
+		func(c *consumers.Config) int64 { return int64(c.SessionTimeout) },
+	},
+	{
+		PollKey, func(c *consumers.Config) string { return Span(c.MaxPollInterval) },
+		func(c *consumers.Config) int64 { return int64(c.MaxPollInterval) },
+	},
+	{
+		RecordsKey, func(c *consumers.Config) string { return strconv.Itoa(c.MaxPollRecords) },
+		func(c *consumers.Config) int64 { return -int64(c.MaxPollRecords) },
+	},
 }
 
 // Reconfiguration is an event's change of a timeout or of the batch size. It overrides the fleet's value from then on.
 type Reconfiguration struct {
 	Event         int // the index in the scenario
 	Key, From, To string
+	Tightens      bool // it shortens a timeout or enlarges the batch
 }
 
 func (r Reconfiguration) path() string {
@@ -39,7 +50,7 @@ func Reconfigurations(s *scenario.Scenario, f *scenario.Fleet) (all []Reconfigur
 			from, to := limit.value(&f.Plan.Config), limit.value(&e.Plan.Config)
 			ofGroup := limit.key == SessionKey && (f.Plan.Config.ConsumerProtocol || e.Plan.Config.ConsumerProtocol)
 			if from != to && !ofGroup && Profile(f).Has(limit.key) {
-				all = append(all, Reconfiguration{i, limit.key, from, to})
+				all = append(all, Reconfiguration{i, limit.key, from, to, limit.room(&e.Plan.Config) < limit.room(&f.Plan.Config)})
 			}
 		}
 	}

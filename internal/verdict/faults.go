@@ -95,11 +95,13 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	} else if g.outlastsRetention(fault) {
 		wait, f.Fixes = "The group's offsets expired meanwhile, so auto.offset.reset decides where it resumes.", g.fixes(fault, answer.KeepOffsets)
 	}
-	f.Cause = nonEmpty(append(f.Cause, g.misleadingFigure(fault), g.reconfigured(fault), g.slowRestart(fault),
+	reconfigured, undo := g.reconfigured(fault)
+	f.Cause = nonEmpty(append(f.Cause, g.misleadingFigure(fault), reconfigured, g.slowRestart(fault),
 		stillBusy(fault.Worst()), recurrence(fault), wait)...)
 	if f.Fixes == nil {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
+	f.Fixes = append(undo, f.Fixes...)
 	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || len(fault.Removals) > 0 && c.Renamed
 	if slices.Contains(own, answer.Standbys) && (removable || f.Advises(answer.RemoveMember)) {
 		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // a faster restore only softens a fault that can be removed
@@ -128,19 +130,25 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	return f
 }
 
-// reconfigured names the limits that an event had changed before a fault evicted healthy members, or returns "".
-func (g *group) reconfigured(fault *harm.Fault) string {
+// reconfigured names the limits that an event had changed before a fault evicted healthy members, or returns "". It also returns
+// a fix for each of those changes that tightened a limit which the members exceeded.
+func (g *group) reconfigured(fault *harm.Fault) (text string, undo []answer.Fix) {
 	fleet := g.subject(fault).Fleet()
 	if fleet == nil || fault.Blame().HealthyEvictions == 0 {
-		return ""
+		return "", nil
 	}
 	var sentences []string
+	c := g.subject(fault).Case()
 	for _, r := range remedy.Reconfigurations(g.report.Input, fleet) {
 		if e := &g.report.Input.Events[r.Event]; e.At <= earliest(fault).At.SinceStart() {
 			sentences = append(sentences, fmt.Sprintf("The %s at %s had changed %s from %s to %s.", e.Do, textfmt.Duration(e.At), r.Key, r.From, r.To))
+			exceeded := r.Key == remedy.SessionKey && c.SessionExpired || r.Key != remedy.SessionKey && c.PollExpired
+			if fix := answer.Undo(remedy.Profile(fleet).OwnName(r.Key), r.From); r.Tightens && exceeded && !slices.Contains(undo, fix) {
+				undo = append(undo, fix)
+			}
 		}
 	}
-	return strings.Join(sentences[:min(len(sentences), 2)], " ")
+	return strings.Join(sentences[:min(len(sentences), 2)], " "), undo
 }
 
 // misleadingFigure names a figure of the report that overstates or hides a fault's harm, or returns "".

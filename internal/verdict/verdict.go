@@ -77,8 +77,8 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	}
 	lead.Fixes, lead.Besides = slices.DeleteFunc(lead.Fixes, remedy.IsTuned), a.Others
 	shown := 1
-	// Tune does not vary the grace period or the group. A vague fix needs the next one to say what to do.
-	untuned := []answer.FixID{answer.RaiseGrace, answer.SeparateGroups}
+	// Tune does not vary the grace period, the group or the metadata refresh. A vague fix needs the next one to say what to do.
+	untuned := []answer.FixID{answer.RaiseGrace, answer.SeparateGroups, answer.RefreshMetadata, answer.WatchPartitions}
 	vague := []answer.FixID{answer.ConfirmFault, answer.StopCrashLoop}
 	if len(lead.Fixes) > 1 && (slices.Contains(untuned, lead.Fixes[1].ID) || slices.Contains(vague, lead.Fixes[0].ID)) {
 		shown = 2
@@ -205,13 +205,17 @@ func (g *group) answer(alerted bool) answer.Group {
 	}
 	findings[0].Level = max(findings[0].Level, worst)
 	a := answer.Group{Name: g.Name, Findings: findings, Also: g.also(findings), Others: otherFaults(findings), Try: -1, Next: -1}
-	if advice := g.report.Advice.Group(g.Name); advice != nil {
+	advice := g.report.Advice.Group(g.Name)
+	if advice != nil {
 		g.weigh(&a, advice)
 		a.Options = relate(advice, findings[0].Blame, a.Try)
 	}
 	a.OtherFix = otherFix(findings)
 	if g.Assigned {
 		a.Impact = g.impact(findings[0].Blame)
+	}
+	if g.Assigned && advice != nil && advice.Usual > 0 {
+		a.Impact += ". Other seeds and timings are far worse: " + textfmt.PartitionMinutes(advice.Usual) + " partition-minutes on average."
 	}
 	return a
 }
