@@ -156,7 +156,9 @@ func (x Subject) SkipsNewRecords() bool {
 func (x Subject) returnsWithNewID() bool {
 	worst := x.Fault.Worst()
 	setsID := func(e scenario.Event) bool { return e.Instance != nil }
-	expiredAfterReturn := func(r harm.Removal) bool { return r.Of == worst && worst.Away() > 0 && worst.At.Add(worst.Away()) < r.At }
+	expiredAfterReturn := func(r harm.Removal) bool {
+		return r.Of == worst && worst.Away() > 0 && worst.At.Add(worst.Away()) < r.At
+	}
 	return slices.ContainsFunc(x.Scenario.Events, setsID) && slices.ContainsFunc(x.Fault.Removals, expiredAfterReturn)
 }
 
