@@ -170,3 +170,17 @@ func partitionsUnwatched(v *view) {
 		}
 	}
 }
+
+func newPartitionsStartAtEnd(v *view) {
+	startsAtEnd := func(at int) bool { return v.Fleets[at].Plan.Config.AutoOffsetReset == "latest" }
+	for i := range v.Events {
+		e := &v.Events[i]
+		for _, g := range v.groups {
+			if e.Do == scenario.Partitions && slices.Contains(v.read(g), e.Topic) && slices.ContainsFunc(g.fleets, startsAtEnd) {
+				s := v.setupOf(g.fleets[0])
+				v.report(eventKey(i, "at"), cure{instead: s.advise(answer.ReadEarliest)},
+					"group %s skips the records that reach the new partitions of %s before they are assigned", g.name, e.Topic)
+			}
+		}
+	}
+}

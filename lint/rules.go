@@ -399,6 +399,14 @@ var groupRules = []Rule{
 		check:   partitionsUnwatched,
 	},
 	{
+		ID: "new-partitions-start-at-end", Severity: Note,
+		Summary: "partitions are added while auto.offset.reset is latest",
+		Why:     "A new partition has no committed offset. Its first consumer skips the records that arrived before the assignment.",
+		Instead: "Set auto.offset.reset=earliest.",
+		Sources: []string{consumerKey + "auto.offset.reset"},
+		check:   newPartitionsStartAtEnd,
+	},
+	{
 		ID: "load-above-capacity", Severity: Note,
 		Summary: "records arrive faster than the consumers can process them",
 		Why:     "The lag grows without bound and every batch is full. No timeout changes that.",
