@@ -126,6 +126,10 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		searches, budget = append(searches, s), budget-s.runs
 	}
 	chosen := choose(searches)
+	// Poll timeouts can imitate an autoscaler's stops more closely, but the scenario would have evictions that no line shows.
+	if sizeChange.Detail == incident.DetailAutoscaled && chosen.takesLeavesForTimeouts() && searches[0].fitsAsShutdowns() {
+		chosen = searches[0]
+	}
 	switch {
 	case chosen.best == nil && ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -187,6 +191,16 @@ func choose(searches []*search) *search {
 		return slices.Index([]Verdict{Reproduced, Approximated, PartlyReproduced, NotReproduced}, s.best.verdict()) + s.best.score.removals
 	}
 	return slices.MinFunc(searches, func(a, b *search) int { return cmp.Compare(rank(a), rank(b)) })
+}
+
+// takesLeavesForTimeouts reports whether the best run explains the worst fault, leaves without a reason, by slow processing.
+func (s *search) takesLeavesForTimeouts() bool {
+	worst := s.story.ranked
+	return s.best != nil && s.best.draft.choices.kind == incident.FaultSlow && len(worst) > 0 && worst[0][0].Symptom == incident.SymptomLeft
+}
+
+func (s *search) fitsAsShutdowns() bool {
+	return s.best != nil && s.best.draft.choices.kind == incident.FaultDeployment && s.best.verdict() != NotReproduced
 }
 
 // weigh lists the hypotheses, and returns the drafts of those that survive. The chosen one comes first in both.
