@@ -109,6 +109,7 @@ var (
 	SubscribeByName = define("subscribe-by-name", "Subscribe by topic name if topics can be deleted",
 		"Disabling auto-commit is not enough if the application commits offsets of the deleted topic itself")
 	UnsubscribeFirst = define("unsubscribe-first", "Remove a topic from every subscription before you delete it", "")
+	StartupError     = define("fix-startup-error", "Fix that error, or roll the change back", "")
 	FixError         = define("fix-error", "Fix or catch this error in the application", "")
 	RestartConsumer  = define("restart-consumer", "Restart the failed consumers", "")
 	RetryUnreleased  = define("retry-unreleased",

@@ -335,9 +335,9 @@ func (d *diagnoser) worstStuck() *incident.Stuck {
 	return worst
 }
 
-// dominantStuck is stuck, unless the wait is a short one, which matters less than repeated evictions.
+// dominantStuck is stuck, unless the wait is a short one, which matters less than repeated evictions or poll timeouts.
 func (d *diagnoser) dominantStuck() findings {
-	if s := d.worstStuck(); s != nil && s.Evident && d.evictions.count > 1 {
+	if s := d.worstStuck(); s != nil && s.Evident && (d.evictions.count > 1 || d.pollTimeouts.count >= loopCount) {
 		return nil
 	}
 	return d.stuck()

@@ -240,7 +240,7 @@ func (d *diagnoser) offerChangingSubscription(e *finding.Explanation) {
 }
 
 func (d *diagnoser) offerFailingConsumers(e *finding.Explanation) {
-	offer(e, "new consumers fail", "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.FixError))
+	offer(e, "new consumers fail", "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.StartupError))
 }
 
 // Awaited reports whether aiokafka left by itself, which shows that its event loop was running. f may be nil.
