@@ -19,7 +19,7 @@ func TestTheRollbackOfADuplicateIDCountsForThatFault(t *testing.T) {
 
 	screen := screenOf(t, "run", "app.toml")
 
-	wantAll(t, screen, "Cause app-4 joined with the group.instance.id of app-1", "Try A: use unique instance IDs")
+	wantAll(t, screen, "CONSUMER ERRORS", "Cause app-4 joined with the group.instance.id of app-1", "Try A: use unique instance IDs")
 	wantNone(t, screen, "Restart static members")
 }
 
@@ -184,4 +184,20 @@ func TestTheFirstFixUndoesAChangeThatTightenedTheLimit(t *testing.T) {
 			wantNone(t, screen, "max.poll.interval.ms back")
 		}
 	}
+}
+
+// The batches take as long before the release, but evict no one then.
+func TestAReleaseThatCausesALoopOfPollTimeouts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	release := func(at, interval string) string {
+		return eventAt(at, "rollout", `who = "app"`, `kind = "deployment"`, "config.max.poll.interval.ms = "+interval)
+	}
+	saveLog(t, `duration = "28m"
+topic = [{ name = "t", partitions = 12, rate = "90/s", backlog = 100000 }]`, fleetOf("java", 6, "8s", false)+`
+per-record = "50ms"
+pod.kind = "deployment"
+config = { auto.offset.reset = "earliest", enable.auto.commit = false }`, release("4m", "20000")+release("15m", "300000"))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "The rollout at 4m00s had changed", "max.poll.interval.ms back to 5m")
+	wantAll(t, screenOf(t, "analyze", "server.log"), "POLL TIMEOUT: app lost a member that stopped polling")
 }

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -82,4 +84,37 @@ func TestReproduceSaysWhichWayABrokerLimitHasToMove(t *testing.T) {
 		eventAt("5m", "pause", `who = "app-2"`, `for = "55s"`))
 
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "needs a higher group.consumer.max.session.timeout.ms")
+}
+
+// A longer session timeout shortens these outages, so it is rejected for another reason.
+func TestTuneDoesNotClaimThatATimeoutProlongsFailingWrites(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, `duration = "25m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 12, rate = "60/s" }]`, fleetOf("aiokafka", 4, "0s", false)+"\nper-record = \"5ms\"",
+		eventAt("5m", "slow-append", `append = "7s"`, `for = "3m"`)+eventAt("320s", "scale", `who = "app"`, "to = 5"))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "A longer timeout does not repair the brokers' writes")
+	wantNone(t, screen, "prolongs")
+}
+
+// Sarama gives no reason for its leaves, and poll timeouts can imitate them.
+func TestTheScenarioOfAnAutoscalerHasNoInventedEvictions(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	var demand []string
+	for i, members := range []int{8, 3, 9, 3, 7, 3, 9, 3, 8, 3, 8, 3} {
+		demand = append(demand, fmt.Sprintf(`{ at = "%dm", members = %d }`, 3+2*i, members))
+	}
+	saveLog(t, underLoad(30), fleetOf("sarama", 3, "3s", false)+`
+on-revoke = "6s"
+on-assign = "4s"
+pod.kind = "deployment"
+autoscaler = { min = 3, max = 9, stabilization = "30s", demand = [`+strings.Join(demand, ", ")+"] }", "")
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "as under an autoscaler", "(assumes deployment)")
+	wantAll(t, screenOf(t, "run", "incident.toml", "--no-verify"), "; 0 healthy evictions")
 }

@@ -41,6 +41,8 @@ func whyIncurable(a *safety.Assessment) (why string, rejected bool) {
 	case len(a.Incurable) == 0, a.Fatal != "":
 	case a.Costly && a.Cause != nil && a.Cause.Problem() == string(answer.CrashLoop):
 		return "A longer timeout would prolong each crash, so end the crash loop and tune again.", true
+	case a.Costly && a.AwaitsBrokers():
+		return "A longer timeout does not repair the brokers' writes.", true
 	case a.Costly:
 		return "A longer timeout was rejected, because it prolongs the scenario's outages.", true
 	case a.PartlyCurable:

@@ -44,7 +44,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	symptoms := found(failed, g.skippedNew(fault), g.pollLoop(fault), g.probeLoop(fault), crashLoop, first, second,
 		g.evicted(fault, false), g.coordinatorMoved(fault), frequent, g.outage(fault), g.probeRestart(fault))
-	if errors := found(g.threw(fault)); fault.Kind == answer.ClientError && len(fault.Failures) == 0 {
+	showsInErrors := fault.Kind == answer.ClientError || fault.Kind == answer.DuplicateID
+	if errors := found(g.threw(fault)); showsInErrors && len(fault.Failures) == 0 {
 		symptoms = append(errors, symptoms...)
 	} else {
 		symptoms = append(symptoms, errors...)
@@ -138,9 +139,12 @@ func (g *group) reconfigured(fault *harm.Fault) (text string, undo []answer.Fix)
 		return "", nil
 	}
 	var sentences []string
-	c := g.subject(fault).Case()
+	c, began := g.subject(fault).Case(), earliest(fault).At
+	if i := slices.IndexFunc(fault.Removals, func(r harm.Removal) bool { return r.Healthy }); i >= 0 {
+		began = fault.Removals[i].At // batches can be as long before a change, without evictions
+	}
 	for _, r := range remedy.Reconfigurations(g.report.Input, fleet) {
-		if e := &g.report.Input.Events[r.Event]; e.At <= earliest(fault).At.SinceStart() {
+		if e := &g.report.Input.Events[r.Event]; e.At <= began.SinceStart() {
 			sentences = append(sentences, fmt.Sprintf("The %s at %s had changed %s from %s to %s.", e.Do, textfmt.Duration(e.At), r.Key, r.From, r.To))
 			exceeded := r.Key == remedy.SessionKey && c.SessionExpired || r.Key != remedy.SessionKey && c.PollExpired
 			if fix := answer.Undo(remedy.Profile(fleet).OwnName(r.Key), r.From); r.Tightens && exceeded && !slices.Contains(undo, fix) {

@@ -178,7 +178,7 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 	if !healthy {
 		lost := metrics.Plural(len(list), "unresponsive member")
 		allStranded := !slices.ContainsFunc(list, func(o harm.Removal) bool { return !o.Stranded })
-		if fault.Kind.Planned() || allStranded {
+		if fault.Kind.Planned() || fault.Kind == answer.DuplicateID || allStranded {
 			lost = metrics.Plural(len(list), "stopped member")
 		}
 		f.Title, f.Brief = "CONSUMER LOST", lost+" timed out"
