@@ -130,7 +130,13 @@ func concludeLoop(loop []*Fault, othersLoop bool) {
 	if len(restart.Kinds) > 1 {
 		who += " probably"
 	}
-	evidence += ". " + who + keep + " restarting without LeaveGroup."
+	evidence += ". " + who + keep + " restarting without LeaveGroup"
+	// Running consumers expire like that too, one session after each join.
+	backToBack := elapsed(loop[0].At, loop[len(loop)-1].At) < time.Duration(len(loop)-1)*time.Minute
+	if othersLoop && backToBack && len(restart.Kinds) > 1 && !restart.UsesConsumerProtocol() {
+		evidence += ", unless their heartbeat interval exceeds their session timeout"
+	}
+	evidence += "."
 	kinds := slices.DeleteFunc(slices.Clone(restart.Kinds), func(k FaultKind) bool { return k == FaultCrash })
 	for _, f := range loop {
 		f.Detail, f.Evidence, f.Kinds, f.Also, f.Handler = faultdetail.Loop, evidence, kinds, restart.Also, false

@@ -27,6 +27,15 @@ func inSeries(all []Fault, matches func(*Fault) bool) (list [][]*Fault) {
 	return list
 }
 
+// repeatsClient reports whether one consumer has several of some faults. Consumers that all share a client ID cannot be told apart.
+func repeatsClient(faults []*Fault) bool {
+	clients := map[string]bool{}
+	for _, f := range faults {
+		clients[f.Client] = true
+	}
+	return len(clients) > 1 && len(clients) < len(faults)
+}
+
 // noteRollouts decides the faults that form a rolling deployment: leaves without a reason, which only Java and franz-go
 // give, evictions of members that stop without LeaveGroup, and those of static members whose restart outlasts their session.
 func (c *classifier) noteRollouts(members int) {
@@ -85,7 +94,8 @@ func (c *classifier) noteRollouts(members int) {
 		if early {
 			delay = usualGroupSession
 		}
-		if len(absences) < max(fewestInTurn, members) || !isRollout(absences, restartWithin, delay) || !atSteadyPace(absences) {
+		if len(absences) < max(fewestInTurn, members) || !isRollout(absences, restartWithin, delay) || !atSteadyPace(absences) ||
+			repeatsClient(absences) {
 			continue
 		}
 		for _, f := range absences {

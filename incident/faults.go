@@ -2,6 +2,7 @@ package incident
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"simulate/incident/logs"
@@ -198,6 +199,7 @@ func (f *Fault) conclude(evidence string, kinds ...FaultKind) {
 	}
 	f.Evidence += evidence
 	f.Kinds = kinds
+	f.Also = slices.DeleteFunc(slices.Clone(f.Also), func(k FaultKind) bool { return slices.Contains(kinds, k) })
 }
 
 // evicted reports whether the coordinator's session or rebalance timeout removed the member.
