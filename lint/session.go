@@ -56,10 +56,13 @@ func heartbeatNearSession(v *view) {
 		if third >= time.Second {
 			third = third.Truncate(time.Second)
 		}
+		result := "The member is evicted after missing only " + metrics.Plural(int(c.SessionTimeout/max(c.HeartbeatInterval, 1)), "heartbeat")
+		if c.HeartbeatInterval > c.SessionTimeout {
+			result = "The session of a healthy member can expire between two heartbeats"
+		}
 		v.report(s.at(heartbeat), cure{"lower the heartbeat interval to a third of the session timeout or less", s.set(heartbeat, third.Truncate(time.Millisecond))},
-			"%s (%s) is more than a third of %s (%s). The member is evicted after missing only %s",
-			keyOf(s.plan, heartbeat), in(c.HeartbeatInterval), keyOf(s.plan, sessionTimeout), in(c.SessionTimeout),
-			metrics.Plural(max(int(c.SessionTimeout/max(c.HeartbeatInterval, 1)), 1), "heartbeat"))
+			"%s (%s) is more than a third of %s (%s). %s",
+			keyOf(s.plan, heartbeat), in(c.HeartbeatInterval), keyOf(s.plan, sessionTimeout), in(c.SessionTimeout), result)
 	}
 }
 

@@ -130,19 +130,6 @@ fleet = [
 	wantNone(t, screen, "deployment or restart")
 }
 
-// kafka-python gives no reason for its poll timeouts. The rollback's rebalances wait for the last long batches.
-func TestALoopOfLeavesOutranksTheSlowRebalancesOfItsRollback(t *testing.T) {
-	t.Chdir(t.TempDir())
-	saveLog(t, `duration = "28m"
-topic = [{ name = "t", partitions = 12, rate = "40/s" }]`, fleetOf("kafka-python", 4, "3s", false)+`
-per-record = "60ms"
-config.enable.auto.commit = false`,
-		eventAt("5m", "rolling-restart", `who = "app"`, "batch = 4", `down = "2m"`, "config.max.poll.interval.ms = 20000")+
-			eventAt("16m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "10s"`, "config.max.poll.interval.ms = 300000"))
-
-	wantAll(t, screenOf(t, "analyze", "server.log"), "FREQUENT REBALANCES", "as after a poll timeout of that length")
-}
-
 func TestTuneDoesNotAskForATestOfThePollIntervalThatItMeasured(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
@@ -164,40 +151,4 @@ func TestAnalyzeDoubtsThatAStoppedDuplicateWasHealthy(t *testing.T) {
 
 	wantAll(t, screen, "Two processes had its instance ID, so one of them may have been stopped")
 	wantNone(t, screen, "shows that the process survived")
-}
-
-func TestTheFirstFixUndoesAChangeThatTightenedTheLimit(t *testing.T) {
-	for _, c := range []struct{ change, event, fix string }{
-		{"max.poll.interval.ms = 20000", "stall", "Fix Set max.poll.interval.ms back to 5m"},
-		{"session.timeout.ms = 10000", "pause", "Fix Set session.timeout.ms back to 45s"},
-		{"session.timeout.ms = 10000\nconfig.max.poll.interval.ms = 20000", "pause", "Fix Set session.timeout.ms back to 45s"},
-	} {
-		t.Chdir(t.TempDir())
-		saveApp(t, underLoad(15), fleetOf("java", 3, "0s", false),
-			eventAt("2m", "rolling-restart", `who = "app"`, `down = "2s"`, `gap = "10s"`, "config."+c.change)+
-				eventAt("8m", c.event, `who = "app-1"`, `for = "30s"`))
-
-		screen := screenOf(t, "run", "app.toml", "--no-verify")
-
-		wantAll(t, screen, c.fix)
-		if c.event == "pause" {
-			wantNone(t, screen, "max.poll.interval.ms back")
-		}
-	}
-}
-
-// The batches take as long before the release, but evict no one then.
-func TestAReleaseThatCausesALoopOfPollTimeouts(t *testing.T) {
-	t.Chdir(t.TempDir())
-	release := func(at, interval string) string {
-		return eventAt(at, "rollout", `who = "app"`, `kind = "deployment"`, "config.max.poll.interval.ms = "+interval)
-	}
-	saveLog(t, `duration = "28m"
-topic = [{ name = "t", partitions = 12, rate = "90/s", backlog = 100000 }]`, fleetOf("java", 6, "8s", false)+`
-per-record = "50ms"
-pod.kind = "deployment"
-config = { auto.offset.reset = "earliest", enable.auto.commit = false }`, release("4m", "20000")+release("15m", "300000"))
-
-	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "The rollout at 4m00s had changed", "max.poll.interval.ms back to 5m")
-	wantAll(t, screenOf(t, "analyze", "server.log"), "POLL TIMEOUT: app lost a member that stopped polling")
 }

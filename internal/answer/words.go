@@ -26,11 +26,6 @@ func Sentences(fixes ...Fix) string {
 	return strings.Join(sentences, " ")
 }
 
-// Undo returns the fix that gives a setting its earlier value.
-func Undo(key, value string) Fix {
-	return Fix{ID: UndoChange, Change: "Set " + key + " back to " + value}
-}
-
 // ForFault writes a fix as a sentence that names its fault, beside the fixes for another one.
 func ForFault(b *Blame, fix Fix) string {
 	if strings.Contains(fix.Change, b.Name()) {

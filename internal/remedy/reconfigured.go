@@ -26,14 +26,21 @@ var limits = []struct {
 		RecordsKey, func(c *consumers.Config) string { return strconv.Itoa(c.MaxPollRecords) },
 		func(c *consumers.Config) int64 { return -int64(c.MaxPollRecords) },
 	},
+	{
+		HeartbeatKey, func(c *consumers.Config) string { return Span(c.HeartbeatInterval) },
+		func(c *consumers.Config) int64 { return -int64(c.HeartbeatInterval) },
+	},
 }
 
-// Reconfiguration is an event's change of a timeout or of the batch size. It overrides the fleet's value from then on.
+// Reconfiguration is an event's change of a timeout, the heartbeat interval or the batch size. It overrides the fleet's value from then on.
 type Reconfiguration struct {
 	Event         int // the index in the scenario
 	Key, From, To string
-	Tightens      bool // it shortens a timeout or enlarges the batch
+	Tightens      bool // it makes an eviction more likely
 }
+
+// LimitsSession reports whether a setting decides when a session expires.
+func LimitsSession(key string) bool { return key == SessionKey || key == HeartbeatKey }
 
 func (r Reconfiguration) path() string {
 	return "event." + strconv.Itoa(r.Event+1) + ".config." + r.Key
@@ -48,7 +55,7 @@ func Reconfigurations(s *scenario.Scenario, f *scenario.Fleet) (all []Reconfigur
 		}
 		for _, limit := range limits {
 			from, to := limit.value(&f.Plan.Config), limit.value(&e.Plan.Config)
-			ofGroup := limit.key == SessionKey && (f.Plan.Config.ConsumerProtocol || e.Plan.Config.ConsumerProtocol)
+			ofGroup := LimitsSession(limit.key) && (f.Plan.Config.ConsumerProtocol || e.Plan.Config.ConsumerProtocol)
 			if from != to && !ofGroup && Profile(f).Has(limit.key) {
 				all = append(all, Reconfiguration{i, limit.key, from, to, limit.room(&e.Plan.Config) < limit.room(&f.Plan.Config)})
 			}

@@ -132,25 +132,38 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 }
 
 // reconfigured names the limits that an event had changed before a fault evicted healthy members, or returns "". It also returns
-// a fix for each of those changes that tightened a limit which the members exceeded.
+// the fix that undoes those changes which tightened a limit that the members exceeded.
 func (g *group) reconfigured(fault *harm.Fault) (text string, undo []answer.Fix) {
 	fleet := g.subject(fault).Fleet()
 	if fleet == nil || fault.Blame().HealthyEvictions == 0 {
 		return "", nil
 	}
-	var sentences []string
 	c, began := g.subject(fault).Case(), earliest(fault).At
 	if i := slices.IndexFunc(fault.Removals, func(r harm.Removal) bool { return r.Healthy }); i >= 0 {
 		began = fault.Removals[i].At // batches can be as long before a change, without evictions
 	}
+	var sentences, reverts []string
+	previous := -1
 	for _, r := range remedy.Reconfigurations(g.report.Input, fleet) {
-		if e := &g.report.Input.Events[r.Event]; e.At <= began.SinceStart() {
-			sentences = append(sentences, fmt.Sprintf("The %s at %s had changed %s from %s to %s.", e.Do, textfmt.Duration(e.At), r.Key, r.From, r.To))
-			exceeded := r.Key == remedy.SessionKey && c.SessionExpired || r.Key != remedy.SessionKey && c.PollExpired
-			if fix := answer.Undo(remedy.Profile(fleet).OwnName(r.Key), r.From); r.Tightens && exceeded && !slices.Contains(undo, fix) {
-				undo = append(undo, fix)
-			}
+		e := &g.report.Input.Events[r.Event]
+		if e.At > began.SinceStart() {
+			continue
 		}
+		who := fmt.Sprintf("The %s at %s had", e.Do, textfmt.Duration(e.At))
+		if r.Event == previous {
+			who = "It had also"
+		}
+		sentences, previous = append(sentences, fmt.Sprintf("%s changed %s from %s to %s.", who, r.Key, r.From, r.To)), r.Event
+		exceeded := c.PollExpired
+		if remedy.LimitsSession(r.Key) {
+			exceeded = c.SessionExpired
+		}
+		if back := remedy.Profile(fleet).OwnName(r.Key) + " back to " + r.From; r.Tightens && exceeded && !slices.Contains(reverts, back) {
+			reverts = append(reverts, back)
+		}
+	}
+	if reverts != nil {
+		undo = []answer.Fix{{ID: answer.UndoChange, Change: "Set " + strings.Join(reverts, ", and ")}}
 	}
 	return strings.Join(sentences[:min(len(sentences), 2)], " "), undo
 }
