@@ -43,12 +43,19 @@ func playground(r release, dir string) (files, error) {
 		return nil, err
 	}
 	site := files{}
-	for _, path := range append(sources, module, filepath.Join(root, "lib/wasm/wasm_exec.js"),
-		reportFiles+"page.css", reportFiles+"picture.css", reportFiles+"timeline.js",
+	for _, path := range append(sources, module, reportFiles+"page.css", reportFiles+"picture.css", reportFiles+"timeline.js",
 		"docs/examples/checkout-broker.log", "docs/examples/checkout-consumer.log") {
-		if site[filepath.Base(path)], err = os.ReadFile(path); err != nil {
+		source, err := os.ReadFile(path)
+		if err != nil {
 			return nil, err
 		}
+		if site[filepath.Base(path)], err = minify(path, source); err != nil {
+			return nil, err
+		}
+	}
+	// Go's script keeps its copyright notice.
+	if site["wasm_exec.js"], err = os.ReadFile(filepath.Join(root, "lib/wasm/wasm_exec.js")); err != nil {
+		return nil, err
 	}
 	delete(site, "types.d.ts")
 	site["index.html"] = []byte(strings.ReplaceAll(string(site["index.html"]), "@VERSION@", r.version))
