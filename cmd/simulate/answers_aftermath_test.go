@@ -152,3 +152,27 @@ func TestAnalyzeDoubtsThatAStoppedDuplicateWasHealthy(t *testing.T) {
 	wantAll(t, screen, "Two processes had its instance ID, so one of them may have been stopped")
 	wantNone(t, screen, "shows that the process survived")
 }
+
+func TestAFaultAfterAStuckRebalanceIsNotItsCause(t *testing.T) {
+	for _, later := range []string{"10m", "18m"} {
+		t.Chdir(t.TempDir())
+		save(t, "app.toml", `duration = "20m"
+brokers.count = 3
+topic = [{ name = "metrics", partitions = 24, rate = "1000/s" }]
+[[fleet]]
+name = "ingest"
+client = "sarama"
+topics = ["metrics"]
+count = 8
+start.every = "200ms"
+per-record = "1ms"
+pod.kind = "deployment"
+`+eventAt("6m", "slow-append", `append = "7s"`, `for = "4m"`, `group = "ingest"`)+
+			eventAt(later, "broker-restart", `broker = "coordinator(ingest)"`, `down = "90s"`))
+
+		screen := screenOf(t, "run", "app.toml", "--no-verify")
+
+		wantAll(t, screen, "STUCK REBALANCE", "Cause Writes to __consumer_offsets were slow")
+		wantNone(t, screen, "coordinator failover: rebalance stuck")
+	}
+}

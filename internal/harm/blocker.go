@@ -95,7 +95,8 @@ func (l *ledger) blocker(s *metrics.Stuck) *Occurrence {
 		return best
 	}
 	// A member that is reconnecting, committing or behind on its heartbeats suffers from an earlier fault.
-	earlier := cmp.Or(latest(l.shared, s.Since.Add(-aftermath)), l.triggerAt(s.Until-1))
+	begun := slices.DeleteFunc(slices.Clone(l.shared), func(o *Occurrence) bool { return o.At > s.Until }) // the run is over
+	earlier := cmp.Or(latest(begun, s.Since.Add(-aftermath)), l.triggerAt(s.Until-1))
 	if kind == answer.Startup && ownFault {
 		earlier = l.startup
 	}
