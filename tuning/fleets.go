@@ -101,7 +101,7 @@ func (s *Search) warnOfKeptValues(best *candidate) {
 		x := s.expose(base, f, remedy.Usual)
 		for i, t := range []remedy.Timer{x.Session, x.Poll} {
 			if t.Failure && s.keepsOwnValue(best.cell.Point, remedy.Path(f, t.Key), "0s") {
-				s.report.Warnings = append(s.report.Warnings, fmt.Sprintf("A shorter %s for %s may gain more. Add that fleet's longest %s, "+
+				s.report.Warnings = append(s.report.Warnings, fmt.Sprintf("A shorter %s for %s may gain more. Add that fleet's longest ordinary %s, "+
 					"and tune again.", remedy.Profile(f).OwnName(t.Key), f.Name, []string{"pause", "batch"}[i]))
 			}
 		}

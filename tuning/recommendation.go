@@ -283,6 +283,9 @@ func (s *Search) describeUndecided(best *candidate) {
 		changed := best.settings[i] != s.present.settings[i]
 		cured := s.planned && changed
 		if text := all.Undecided(); all.Key != "" && text != "" && !cured {
+			if slices.ContainsFunc(remedy.Events(now, s.group()), func(e scenario.Event) bool { return e.Do == scenario.Pause }) {
+				text = strings.Replace(text, "no pause", "no short pause", 1) // a very long one counts as a failure
+			}
 			if all.Key == remedy.GroupSessionKey && !all.Transient && all.Value <= now.ConsumerBounds.MinSessionTimeout {
 				text += " A shorter one also needs a lower group.consumer.min.session.timeout.ms on the brokers."
 			}

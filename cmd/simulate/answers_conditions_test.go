@@ -118,3 +118,37 @@ autoscaler = { min = 3, max = 9, stabilization = "30s", demand = [`+strings.Join
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "as under an autoscaler", "(assumes deployment)")
 	wantAll(t, screenOf(t, "run", "incident.toml", "--no-verify"), "; 0 healthy evictions")
 }
+
+// This screen is full, so it only names the other faults.
+func TestSkippedRecordsShowBesideAWorseFault(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "two-faults-kafkajs.toml", `duration = "28m"
+topic = [{ name = "mail", partitions = 6, rate = "30/s" }]
+fleet = [{ name = "mailer", client = "kafkajs", topics = ["mail"], count = 4, start.every = "200ms", per-record = "30ms", boot = "3s" }]
+`+eventAt("3m", "partitions", `topic = "mail"`, "count = 12")+
+		eventAt("15m", "stall", `who = "mailer"`, `for = "70s"`, `every = "3m"`, "times = 3"))
+
+	wantAll(t, screenOf(t, "run", "two-faults-kafkajs.toml"), "stopped polling", "topic change (skipped ")
+}
+
+// A longer poll interval ends the evictions, but the failing records wait all the same.
+func TestTunePutsAFailingListenerFirst(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(30), fleetOf("spring", 4, "15s", false)+`
+config = { max.poll.interval.ms = "2m", back-off = "5s", back-off-multiplier = 3, back-off-max = "3m", max-retries = 10 }`,
+		eventAt("4m", "fail-records", `who = "app-3"`, `for = "20m"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "Cause Listener error", "max.poll.interval.ms=300000")
+}
+
+func TestTuneDoesNotDenyALongPause(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(12), fleetOf("java", 4, "0s", false), eventAt("4m", "pause", `who = "app-1"`, `for = "3m"`))
+
+	screen := screenOf(t, "tune", "app.toml", "--verbose")
+
+	wantAll(t, screen, "it has no short pause")
+	wantNone(t, screen, "it has no pause")
+}

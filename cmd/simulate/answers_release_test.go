@@ -73,6 +73,19 @@ config = { session.timeout.ms = "30s", heartbeat.interval.ms = "10s" }`,
 	wantAll(t, screenOf(t, "analyze", "server.log"), "unless their heartbeat interval exceeds their session timeout")
 }
 
+// aiokafka's rebalance timeout is its session timeout, so its members miss rebalances before a session can expire.
+func TestAReleaseThatOnlyRaisesTheHeartbeatInterval(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(11), fleetOf("aiokafka", 4, "4s", false)+"\npod.kind = \"deployment\"",
+		eventAt("4m", "rollout", `who = "app"`, `kind = "deployment"`, `config.heartbeat.interval.ms = "15s"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "Fix Set heartbeat_interval_ms back to 3s")
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "FIX THE CAUSE", "undo the event's change")
+	wantNone(t, screen, "--apply")
+}
+
 func TestAConsumerThatExpiresTwiceIsNoDeployment(t *testing.T) {
 	t.Chdir(t.TempDir())
 	hang := func(at, who string) string { return eventAt(at, "stall", `who = "`+who+`"`, `for = "1h"`) }

@@ -83,7 +83,7 @@ var otherSettings = []answer.FixID{
 	answer.RaiseMinimum, answer.UniqueInstance, answer.StableTopics, answer.UnsubscribeFirst, answer.SubscribeByName,
 	answer.LowerTasksDelay, answer.SecondConsumer, answer.RaiseLagThreshold, answer.RestartApart, answer.Replay,
 	answer.FixMemory, answer.FixError, answer.RepairService, answer.FinishListener, answer.RaiseRetries, answer.KeepRunning,
-	answer.AwaitJoin, answer.KeepOnePod,
+	answer.AwaitJoin, answer.KeepOnePod, answer.UndoChange,
 }
 
 // needsOtherSetting reports whether the cause has such a fix, or is a liveness probe that the search has left alone.
@@ -116,7 +116,8 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	// A longer session only avoids the rebalance that another fault happened to start during the stall.
 	dodgesStall := a.Cause.Blame.BlockingStall() && a.Cause.Besides != "" && a.Applies(answer.RaiseSession)
 	stillEvicts, loops := forOtherFault && a.Cause.Blame.HealthyEvictions > 0, a.Cause.Problem() == string(answer.CrashLoop)
-	return keepsDowntime && (a.IsMinor() || forOtherFault) || stillEvicts || dodgesStall || slowCallback || sharesGroup || loops
+	keepsFailing := a.Cause.Blame.Fault == answer.ListenerError && a.LacksProgress() // its records wait under any timeout
+	return keepsDowntime && (a.IsMinor() || forOtherFault) || stillEvicts || dodgesStall || slowCallback || sharesGroup || loops || keepsFailing
 }
 
 // mayShortenSession reports whether only a measurement is missing to advise a shorter session timeout.
@@ -230,6 +231,8 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 	switch {
 	case a.AwaitsBrokers():
 		return "repair the brokers before you apply the change below"
+	case a.Cause != nil && a.Cause.Advises(answer.UndoChange):
+		return "undo the event's change, then tune again"
 	case a.WorsensCause() && a.Cause.OtherLoop != "":
 		return "stop the " + a.Cause.OtherLoop + " before you apply the change below"
 	case a.WorsensCause():

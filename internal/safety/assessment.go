@@ -124,11 +124,11 @@ func (a *Assessment) WaitsOutStall() bool {
 
 // CauseComesFirst reports whether the chosen settings should wait until the scenario's cause is fixed.
 func (a *Assessment) CauseComesFirst() bool {
-	if a == nil {
+	if a == nil || a.Cause == nil {
 		return false
 	}
-	besideError := a.Cause != nil && a.Cause.Blame.Fault == answer.ClientError && a.IsMinor()
-	return besideError || a.WorsensCause() || a.WaitsOutStall() || a.AwaitsBrokers()
+	leavesErrors := a.Cause.Blame.IsAmong([]answer.Fault{answer.ClientError, answer.DuplicateID}) && len(a.Cured) == 0
+	return leavesErrors || a.Cause.Advises(answer.UndoChange) || a.WorsensCause() || a.WaitsOutStall() || a.AwaitsBrokers()
 }
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.

@@ -156,7 +156,7 @@ func (g *group) reconfigured(fault *harm.Fault) (text string, undo []answer.Fix)
 		sentences, previous = append(sentences, fmt.Sprintf("%s changed %s from %s to %s.", who, r.Key, r.From, r.To)), r.Event
 		exceeded := c.PollExpired
 		if remedy.LimitsSession(r.Key) {
-			exceeded = c.SessionExpired
+			exceeded = c.SessionExpired || r.Key == remedy.HeartbeatKey && fault.Kind == answer.ShortTimeout
 		}
 		if back := remedy.Profile(fleet).OwnName(r.Key) + " back to " + r.From; r.Tightens && exceeded && !slices.Contains(reverts, back) {
 			reverts = append(reverts, back)

@@ -268,6 +268,8 @@ func otherFaults(findings []answer.Finding) string {
 		}
 		fault, name := f.Blame.Name(), phrase.BlameWords(f.Blame)
 		switch lead, evictions := findings[0].Blame, f.Blame.HealthyEvictions; {
+		case f.Title == answer.SkippedTitle: // no other figure shows that loss
+			name += " (" + f.Brief + ")"
 		case lead == nil:
 		case lead.Downtime+lead.Futile > 0 && 2*f.Blame.Downtime > lead.Downtime:
 			name = fault + " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
