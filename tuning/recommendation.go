@@ -270,8 +270,9 @@ func (s *Search) searches(key string) bool {
 // describeUndecided names the searched timeouts for which the scenario has only one side of the trade-off.
 func (s *Search) describeUndecided(best *candidate) {
 	r, now := &s.report, s.Study.Base.Scenario
+	paused := slices.ContainsFunc(remedy.Events(now, s.group()), func(e scenario.Event) bool { return e.Do == scenario.Pause })
 	for i, p := range s.Study.Params {
-		var all remedy.Timer
+		all := remedy.Timer{Paused: paused}
 		for _, f := range s.fleets(now) {
 			x := s.expose(now, f, remedy.Usual)
 			for _, t := range []remedy.Timer{x.Session, x.Poll} {
@@ -283,9 +284,6 @@ func (s *Search) describeUndecided(best *candidate) {
 		changed := best.settings[i] != s.present.settings[i]
 		cured := s.planned && changed
 		if text := all.Undecided(); all.Key != "" && text != "" && !cured {
-			if slices.ContainsFunc(remedy.Events(now, s.group()), func(e scenario.Event) bool { return e.Do == scenario.Pause }) {
-				text = strings.Replace(text, "no pause", "no short pause", 1) // a very long one counts as a failure
-			}
 			if all.Key == remedy.GroupSessionKey && !all.Transient && all.Value <= now.ConsumerBounds.MinSessionTimeout {
 				text += " A shorter one also needs a lower group.consumer.min.session.timeout.ms on the brokers."
 			}

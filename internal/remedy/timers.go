@@ -40,6 +40,7 @@ type Timer struct {
 	Tolerates time.Duration // the longest fault that cannot make it expire
 	Transient bool          // the scenario has faults that it should outlast
 	Failure   bool          // the scenario has failures that it should detect
+	Paused    bool          // for Undecided: the scenario has a pause, if only one so long that it counts as a failure
 
 	// No join phase can remove a dead static member with this session timeout, because the end of each one renews its
 	// session. The timeout can fall to answer.HangingPause without a measurement: a longer pause should fail over anyway.
@@ -78,6 +79,8 @@ func (t Timer) Undecided() string {
 	transient, failure := "pause", "consumer crash"
 	if !t.IsSession() {
 		transient, failure = "processing time", "hung consumer"
+	} else if t.Paused {
+		transient = "short pause"
 	}
 	prefix := "The scenario cannot decide " + t.Key + ": it has no "
 	switch {
