@@ -58,7 +58,7 @@ var (
 	WatchPartitions  = define("watch-partitions", "Set WatchPartitionChanges, so that the reader finds new partitions", "")
 	CommonAssignor   = define("common-assignor", "Keep one assignor in $assignors that all members support", "")
 	FullStop         = define("full-stop", "Stop all consumers, then start them with the new assignor: this client cannot list both", "")
-	ReadEarliest     = define("read-earliest", "Set auto.offset.reset=earliest, so that no record of a new partition is skipped", "")
+	ReadEarliest     = define("read-earliest", "Set $earliest, so that no record of a new partition is skipped", "")
 	BalancedAssignor = define("balanced-assignor",
 		"Use an assignor that balances across topics: roundrobin, or uniform under the consumer protocol", "")
 	SameRemoteAssignor   = define("same-remote-assignor", "Give all members the same group.remote.assignor", "")

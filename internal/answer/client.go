@@ -20,6 +20,7 @@ type Client struct {
 	Cooperative string // how to switch to cooperative rebalancing
 	Switch      string // how to roll that out
 	pauses      string // what can stop its heartbeats, if that is more than a pause of the process
+	earliest    string // how to start at the earliest offset, if that is not auto.offset.reset
 	loop        string // where the application processes records, if that is not a poll loop
 
 	oneKind          bool // it cannot list eager and cooperative assignors together
@@ -52,33 +53,39 @@ var clients = map[string]Client{
 	"franz-go": {
 		Session: "kgo.SessionTimeout", Heartbeat: "kgo.HeartbeatInterval", Poll: "kgo.RebalanceTimeout",
 		Instance: "kgo.InstanceID", Assignors: "kgo.Balancers", Close: "Call Client.Close",
-		Shorten: "Use PollRecords with a small limit, and call AllowRebalance promptly",
+		Shorten:  "Use PollRecords with a small limit, and call AllowRebalance promptly",
+		earliest: "ConsumeResetOffset to AtStart()",
 	},
 	"sarama": {
 		Session: "Consumer.Group.Session.Timeout", Heartbeat: "Consumer.Group.Heartbeat.Interval",
 		Poll: "Consumer.Group.Rebalance.Timeout", Instance: "Consumer.Group.InstanceId",
 		Assignors: "Consumer.Group.Rebalance.GroupStrategies", Request: "Net.ReadTimeout", Close: "Call ConsumerGroup.Close",
 		Shorten: "Shorten the handler, and return from ConsumeClaim as soon as session.Context() is done", loop: "ConsumeClaim",
+		earliest: "Consumer.Offsets.Initial to OffsetOldest",
 	},
 	"kafka-go": {
 		Session: "SessionTimeout", Heartbeat: "HeartbeatInterval", Poll: "RebalanceTimeout", Assignors: "GroupBalancers",
 		Close: "Call Reader.Close", Shorten: "Keep HeartbeatInterval and work in Generation.Start well below RebalanceTimeout",
+		earliest: "StartOffset to FirstOffset",
 	},
 	"kafkajs": {
 		Session: "sessionTimeout", Heartbeat: "heartbeatInterval", Poll: "sessionTimeout and rebalanceTimeout",
 		Assignors: "partitionAssigners", Close: "Await consumer.disconnect()",
 		Shorten: "Shorten eachMessage or eachBatch, or await heartbeat() inside it", loop: "eachMessage or eachBatch",
+		earliest: "fromBeginning: true in subscribe()",
 	},
 	"kafka-python": {
 		Session: "session_timeout_ms", Heartbeat: "heartbeat_interval_ms", Poll: "max_poll_interval_ms",
 		Instance: "group_instance_id", Assignors: "partition_assignment_strategy", Request: "request_timeout_ms",
 		Records: "max_poll_records", Close: "Call consumer.close()", Shorten: "Process records faster",
+		earliest: "auto_offset_reset to earliest",
 	},
 	"aiokafka": {
 		Session: "session_timeout_ms", Heartbeat: "heartbeat_interval_ms", Poll: "max_poll_interval_ms and rebalance_timeout_ms",
 		Instance: "group_instance_id", Assignors: "partition_assignment_strategy", Request: "request_timeout_ms",
 		Records: "max_poll_records", Close: "Await consumer.stop()", Shorten: "Move blocking calls off the event loop",
-		pauses: "blocking calls on the event loop, GC, CPU throttling",
+		pauses:   "blocking calls on the event loop, GC, CPU throttling",
+		earliest: "auto_offset_reset to earliest",
 	},
 	"ruby-kafka": {
 		Session: "session_timeout", Heartbeat: "heartbeat_interval", Poll: "session_timeout and rebalance_timeout",
@@ -114,6 +121,6 @@ func (c Client) names() map[string]string {
 		"session": c.Session, "heartbeat": c.Heartbeat, "poll": c.Poll, "instance": c.Instance, "assignors": c.Assignors,
 		"request": c.Request, "records": c.Records, "close": c.Close, "shorten": c.Shorten, "cooperative": c.Cooperative,
 		"switch": c.Switch, "pauses": cmp.Or(c.pauses, "GC, CPU throttling, swap"),
-		"loop": cmp.Or(c.loop, "the application's poll loop"),
+		"loop": cmp.Or(c.loop, "the application's poll loop"), "earliest": cmp.Or(c.earliest, "auto.offset.reset=earliest"),
 	}
 }
