@@ -152,3 +152,17 @@ func TestTuneDoesNotDenyALongPause(t *testing.T) {
 	wantAll(t, screen, "it has no short pause")
 	wantNone(t, screen, "it has no pause")
 }
+
+// The hypothesis of network loss needs a short session timeout. That of a restart has the proposed value already.
+func TestALongerSessionThatChangesNothingForARestartCanHarm(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, `duration = "22m"
+topic = [{ name = "t", partitions = 6, rate = "30/s" }]`, fleetOf("kafkajs", 5, "4s", false)+`
+per-record = "30ms"
+pod.kind = "deployment"`, eventAt("2m", "partitions", `topic = "t"`, "count = 12")+
+		eventAt("12m", "kill", `who = "app-3"`, `every = "70s"`, "times = 4"))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "CAN HARM", "is not tested for a process that exits")
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Set fromBeginning: true")
+}

@@ -19,6 +19,24 @@ config.enable.auto.commit = false`,
 	wantAll(t, screenOf(t, "analyze", "server.log"), "FREQUENT REBALANCES", "as after a poll timeout of that length")
 }
 
+// The rollback changes the poll interval again, so no run with one interval fits the log.
+func TestReproduceKeepsTheFixForPollTimeoutsThatItCannotFit(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	release := func(at, interval string) string {
+		return eventAt(at, "rollout", `who = "app"`, `kind = "deployment"`, "config.max.poll.interval.ms = "+interval)
+	}
+	saveLog(t, `duration = "28m"
+topic = [{ name = "t", partitions = 8, rate = "40/s" }]`, fleetOf("kafka-python", 4, "20s", false)+`
+per-record = "80ms"
+pod = { kind = "deployment", readiness = "none" }`, release("5m", "20000")+release("16m", "300000"))
+
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+
+	wantAll(t, screen, "as after a poll timeout", "Fix If it was slow processing")
+	wantNone(t, screen, "liveness probe")
+}
+
 func TestTheFirstFixUndoesAChangeThatTightenedTheLimit(t *testing.T) {
 	for _, c := range []struct{ change, event, fix string }{
 		{"max.poll.interval.ms = 20000", "stall", "Fix Set max.poll.interval.ms back to 5m"},

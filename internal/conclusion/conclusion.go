@@ -142,7 +142,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Withheld = "A blocked call looks the same in these logs, so take a thread dump before you change the callbacks."
 	case helps && (leavesEvictions || findFirst || onlyRunDiffers):
 		a.Withheld = "The table holds only for the simulated cause, so confirm that first."
-	case (helps || fairTrade) && omitsSlowProcessing(r):
+	case (helps || fairTrade || decided) && omitsSlowProcessing(r):
 		if decided { // otherwise each candidate has its repair
 			a.Repair = "if it was slow processing, " + repair(r, incident.FaultSlow)
 		}
