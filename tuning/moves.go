@@ -184,7 +184,9 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet, x *remedy.E
 	if c.ConsumerProtocol {
 		heartbeats = []time.Duration{max(time.Second, of.ConsumerBounds.MinHeartbeatInterval)}
 	}
-	add(k.heartbeat, durations(slices.DeleteFunc(heartbeats, func(d time.Duration) bool { return d >= c.HeartbeatInterval }))...)
+	if remedy.Migration(of, f) < 0 { // under the consumer protocol, a client refuses a heartbeat interval of its own
+		add(k.heartbeat, durations(slices.DeleteFunc(heartbeats, func(d time.Duration) bool { return d >= c.HeartbeatInterval }))...)
+	}
 	if remedy.HasLongBatches(of, f) {
 		add(k.records, strconv.Itoa(remedy.BatchSize(of, f)))
 	}

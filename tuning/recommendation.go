@@ -176,7 +176,7 @@ func (s *Search) describeAdvice(best *candidate) {
 			"processing or per-record time.")
 	} else if stalls && s.exposure(now).Poll.Failure && !r.Production.Applies(answer.RaisePoll) {
 		r.Production.Hangs = s.cause.Blame.HealthyEvictions == 0
-		if s.hasPollTimeout() {
+		if s.blamedFleet(now).Plan.Config.MaxPollInterval > 0 {
 			r.Warnings = append(r.Warnings, untestedPoll)
 		}
 	}

@@ -176,3 +176,14 @@ pod.kind = "deployment"
 		wantNone(t, screen, "coordinator failover: rebalance stuck")
 	}
 }
+
+func TestARestartEndsTheRetriesOfAListener(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(22), fleetOf("spring", 4, "20s", false)+"\nconfig.back-off = \"20s\"",
+		eventAt("5m", "fail-records", `who = "app-3"`, `for = "12m"`)+eventAt("7m", "restart", `who = "app-3"`, `down = "2s"`))
+
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+
+	wantAll(t, screen, "spent 2m")
+	wantNone(t, screen, "spent 12m")
+}

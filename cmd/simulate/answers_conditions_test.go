@@ -166,3 +166,36 @@ pod.kind = "deployment"`, eventAt("2m", "partitions", `topic = "t"`, "count = 12
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "CAN HARM", "is not tested for a process that exits")
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Set fromBeginning: true")
 }
+
+// Only the other fleet has a poll timeout.
+func TestTuneSuggestsNoPollIntervalForAHungMemberThatLacksOne(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", underLoad(20)+`
+fleet = [
+  { name = "old", group = "app", topics = ["t"], count = 3, per-record = "4ms", config.partition.assignment.strategy = "cooperative-sticky" },
+  { name = "new", group = "app", topics = ["t"], count = 3, per-record = "4ms", client = "franz-go" },
+]
+`+eventAt("8m", "stall", `who = "new-2"`, `for = "1h"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "Stall (new-2)")
+	wantNone(t, screen, "A shorter poll interval")
+}
+
+// librdkafka refuses heartbeat.interval.ms under the consumer protocol.
+func TestTuneSetsNoHeartbeatIntervalBeforeAMigration(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	switchTo := func(at, protocol string) string {
+		return eventAt(at, "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "25s"`, `config.group.protocol = "`+protocol+`"`)
+	}
+	saveApp(t, underLoad(24), fleetOf("librdkafka", 6, "3s", false)+"\nconfig.partition.assignment.strategy = \"cooperative-sticky\"",
+		switchTo("4m", "consumer")+switchTo("14m", "classic"))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "moves the group to the consumer protocol")
+	wantNone(t, screen, "heartbeat.interval.ms=")
+}

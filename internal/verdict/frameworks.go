@@ -9,6 +9,7 @@ import (
 	"simulate/internal/harm"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
+	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -91,7 +92,7 @@ func (g *group) retrying() *answer.Finding {
 	}
 	slices.Sort(who)
 	who = slices.Compact(who)
-	length := func(e metrics.Happening) time.Duration { return min(e.For, g.report.At.Sub(e.At)) }
+	length := func(e metrics.Happening) time.Duration { return min(e.For, g.nextExit(e.Who, e.At).Sub(e.At)) }
 	longest := slices.MaxFunc(events, func(a, b metrics.Happening) int { return cmp.Compare(length(a), length(b)) })
 	span := textfmt.Duration(length(longest))
 	if slices.ContainsFunc(events, func(e metrics.Happening) bool { return length(e) != length(longest) }) {
@@ -123,4 +124,17 @@ func (g *group) retrying() *answer.Finding {
 		f.Level = answer.Bad
 	}
 	return f
+}
+
+// nextExit returns when a process first exited after a time, or else the end of the run.
+func (g *group) nextExit(who string, after clock.Time) clock.Time {
+	next := g.report.At
+	for _, fault := range g.faults {
+		for _, o := range fault.Occurrences {
+			if o.Kind.Exits() && o.Who == who && o.At > after {
+				next = min(next, o.At)
+			}
+		}
+	}
+	return next
 }
