@@ -255,6 +255,7 @@ type TestedFix struct {
 	Effect     string // as tables show it
 	Condition  string // on which Effect depends, as a sentence without its subject; or ""
 	NoProgress []bool // for each hypothesis: the downtime is low only because the group commits nothing
+	Untested   []bool // for each hypothesis: the fix changed nothing, so the figures would hide its cost
 }
 
 // Candidate is one of several faults that the logs allow, with what to do about it.

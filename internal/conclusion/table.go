@@ -79,9 +79,6 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.RaiseSession) && f.Effect == reproduce.Harmful && outlastsSessions(r) && assumesStateless(r) {
 			row.Effect, row.Condition = canHarm, "can help if tasks have state. To test that, give --set restore-time."
 		}
-		if f.ID == string(answer.RaiseSession) && untestedForExits(&f) {
-			row.Effect, row.Condition = canHarm, "is not tested for a process that exits. It can prolong each such outage."
-		}
 		if len(r.Current) > 1 || n != a.Try && mayBeCrashLoop(r) {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}
@@ -109,17 +106,16 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		}
 		for i, o := range f.Outcomes {
 			row.NoProgress = append(row.NoProgress, understates(r, o, i))
+			// A hypothesis can assume that session timeout already. A still longer one would prolong its exits.
+			exits := o.Fault == incident.FaultRestart || o.Fault == incident.FaultCrash
+			untested := f.ID == string(answer.RaiseSession) && exits && o.Set == nil
+			if row.Untested = append(row.Untested, untested); untested {
+				row.Effect = canHarm
+			}
 		}
 		all = append(all, row)
 	}
 	return all
-}
-
-// untestedForExits reports whether a fix sets nothing under a hypothesis of exits, because that assumes the fix's value already.
-func untestedForExits(f *reproduce.Fix) bool {
-	return slices.ContainsFunc(f.Outcomes, func(o reproduce.Outcome) bool {
-		return o.Set == nil && (o.Fault == incident.FaultRestart || o.Fault == incident.FaultCrash)
-	})
 }
 
 func effect(f *reproduce.Fix) string {

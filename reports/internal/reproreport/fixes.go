@@ -78,6 +78,9 @@ func (p *page) fixTable() {
 			if judged.NoProgress != nil && judged.NoProgress[i] {
 				cells[0] = "no progress"
 			}
+			if judged.Untested != nil && judged.Untested[i] {
+				cells[0] = "not tested"
+			}
 			row = append(row, cells...)
 		}
 		t.Rows = append(t.Rows, append(row, judged.Effect))
