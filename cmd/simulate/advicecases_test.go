@@ -323,8 +323,8 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "1m", do = "crash-loop", who = "app-3", up = "100s", down = "15s", until = "7m" }`, "run", `group session timeout 25s[ \d.]+trade-off`,
 		},
 		{
-			"tune asks for the rate of a hang", `per-record = "5ms"`, `{ at = "1m", do = "stall", who = "app-2", for = "2h" }`,
-			"tune", `end a hang sooner. To test one, give the stall a rate`,
+			"tune measures a shorter poll interval for a hang", `per-record = "5ms"`, `{ at = "1m", do = "stall", who = "app-2", for = "2h" }`,
+			"tune", `measure your batches first .* Try max.poll.interval.ms=1m`,
 		},
 		{"tune lets a long outage fail over", `client = "franz-go"`, zoneOutage, "tune", `^HEALTHY CONSUMERS EVICTED.*Fix the network fault`},
 		{"members that expire together are one incident", `client = "franz-go"`, zoneOutage, "analyze", `^EVICTION: app lost 3 members \(`},

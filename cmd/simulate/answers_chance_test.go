@@ -44,6 +44,6 @@ pod.kind = "deployment"
 	save(t, "scaled.toml", app+`autoscaler = { min = 2, max = 10, lag = 100, stabilization = "30s" }`)
 	save(t, "fixed.toml", app)
 
-	wantAll(t, screenOf(t, "run", "scaled.toml"), "2.4 partition-minutes of downtime", "Other seeds and timings are far worse")
-	wantNone(t, screenOf(t, "run", "fixed.toml"), "Other seeds")
+	wantAll(t, screenOf(t, "run", "scaled.toml"), "2.4 partition-minutes of downtime", "other seeds average")
+	wantNone(t, screenOf(t, "run", "fixed.toml"), "other seeds average")
 }

@@ -142,7 +142,7 @@ func TestFixesStayWithTheirFault(t *testing.T) {
 			"closing does not help a paused consumer", fleetOf("java", 6, "2s", false), "",
 			eventAt("3m", "pause", `who = "app-1"`, `for = "55s"`, `every = "4m"`, "times = 3") +
 				eventAt("16m", "restart", `who = "app-2"`, "graceful = false", `down = "5s"`),
-			"reproduce", `B\) close on exit, unless killed[ \d./]+depends.*restart: [^:]*If so, [^:]*B\.`, `or B \(`,
+			"reproduce", `A\) close on exit, unless killed[ \d./]+helps.*pause: [^:]*If so, shorten the pauses\.`, `(or|and) A\b`,
 		},
 	}) {
 		t.Run(c.name, func(t *testing.T) {

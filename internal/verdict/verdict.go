@@ -215,8 +215,7 @@ func (g *group) answer(alerted bool) answer.Group {
 		a.Impact = g.impact(findings[0].Blame)
 	}
 	if g.Assigned && advice != nil && advice.Usual > 0 {
-		a.Impact += ". Other seeds and timings are far worse: " + textfmt.PartitionMinutes(advice.Usual) + " partition-minutes on average. " +
-			"See --replications."
+		a.Impact += "; other seeds average " + textfmt.PartitionMinutes(advice.Usual) + " partition-minutes"
 	}
 	return a
 }
