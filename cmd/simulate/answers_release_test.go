@@ -6,6 +6,11 @@ import (
 	"simulate/internal/testenv"
 )
 
+// pollRelease returns a rollout that sets max.poll.interval.ms.
+func pollRelease(at, interval string) string {
+	return eventAt(at, "rollout", `who = "app"`, `kind = "deployment"`, "config.max.poll.interval.ms = "+interval)
+}
+
 // kafka-python gives no reason for its poll timeouts. The rollback's rebalances wait for the last long batches.
 func TestALoopOfLeavesOutranksTheSlowRebalancesOfItsRollback(t *testing.T) {
 	t.Chdir(t.TempDir())
@@ -23,13 +28,10 @@ config.enable.auto.commit = false`,
 func TestReproduceKeepsTheFixForPollTimeoutsThatItCannotFit(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	release := func(at, interval string) string {
-		return eventAt(at, "rollout", `who = "app"`, `kind = "deployment"`, "config.max.poll.interval.ms = "+interval)
-	}
 	saveLog(t, `duration = "28m"
 topic = [{ name = "t", partitions = 8, rate = "40/s" }]`, fleetOf("kafka-python", 4, "20s", false)+`
 per-record = "80ms"
-pod = { kind = "deployment", readiness = "none" }`, release("5m", "20000")+release("16m", "300000"))
+pod = { kind = "deployment", readiness = "none" }`, pollRelease("5m", "20000")+pollRelease("16m", "300000"))
 
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
 
@@ -60,14 +62,11 @@ func TestTheFirstFixUndoesAChangeThatTightenedTheLimit(t *testing.T) {
 // The batches take as long before the release, but evict no one then.
 func TestAReleaseThatCausesALoopOfPollTimeouts(t *testing.T) {
 	t.Chdir(t.TempDir())
-	release := func(at, interval string) string {
-		return eventAt(at, "rollout", `who = "app"`, `kind = "deployment"`, "config.max.poll.interval.ms = "+interval)
-	}
 	saveLog(t, `duration = "28m"
 topic = [{ name = "t", partitions = 12, rate = "90/s", backlog = 100000 }]`, fleetOf("java", 6, "8s", false)+`
 per-record = "50ms"
 pod.kind = "deployment"
-config = { auto.offset.reset = "earliest", enable.auto.commit = false }`, release("4m", "20000")+release("15m", "300000"))
+config = { auto.offset.reset = "earliest", enable.auto.commit = false }`, pollRelease("4m", "20000")+pollRelease("15m", "300000"))
 
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "The rollout at 4m00s had changed", "max.poll.interval.ms back to 5m")
 	wantAll(t, screenOf(t, "analyze", "server.log"), "POLL TIMEOUT: app lost a member that stopped polling")

@@ -95,10 +95,10 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) &&
 		(r.Verdict == reproduce.PartlyReproduced || rejectsSharedCandidate(r))
 	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
-	killed := r.Fixes[0].ID == string(answer.CloseOnExit) &&
-		(firstDetail(r) == faultdetail.Loop || firstDetail(r) == faultdetail.SharedKill || len(r.Hypotheses) > 1 && !firstCauseDecided(r)) ||
-		r.Fixes[0].ID == string(answer.LeaveOnClose) && firstDetail(r) == faultdetail.Loop
-	refusedInLoop := firstDetail(r) == faultdetail.Loop && headlineFault(r) == incident.FaultRestart && r.Protocol == reproduce.Consumer
+	inLoop := firstDetail(r) == faultdetail.Loop
+	mayNotClose := inLoop || firstDetail(r) == faultdetail.SharedKill || len(r.Hypotheses) > 1 && !firstCauseDecided(r)
+	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && mayNotClose || r.Fixes[0].ID == string(answer.LeaveOnClose) && inLoop
+	refusedInLoop := inLoop && headlineFault(r) == incident.FaultRestart && r.Protocol == reproduce.Consumer
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
 	// A second process with the instance ID fits any fencing, so that run is no evidence against the likelier cause.
 	inventsProcess := decided && r.Assumed == "" && r.Current[0].Fault == incident.FaultDuplicate &&

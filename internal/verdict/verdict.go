@@ -213,9 +213,9 @@ func (g *group) answer(alerted bool) answer.Group {
 	a.OtherFix = otherFix(findings)
 	if g.Assigned {
 		a.Impact = g.impact(findings[0].Blame)
-	}
-	if g.Assigned && advice != nil && advice.Usual > 0 {
-		a.Impact += "; other seeds average " + textfmt.PartitionMinutes(advice.Usual) + " partition-minutes"
+		if advice != nil && advice.Usual > 0 {
+			a.Impact += "; other seeds average " + textfmt.PartitionMinutes(advice.Usual) + " partition-minutes"
+		}
 	}
 	return a
 }
