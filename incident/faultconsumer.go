@@ -244,7 +244,7 @@ func (k *consumerClassifier) leave(f *Fault, i int) {
 		f.conclude(left+" and rejoined with the same member ID. It exceeded max.poll.interval.ms, unless the application unsubscribed.", FaultSlow)
 	case e.text != "", firstClue(said, ofKind(logs.LeaveSent, logs.ClientStopped)) != nil, own != nil && elapsed(f.At, own.end).Abs() < prompt:
 		f.conclude(left+" and shut down.", FaultDeployment)
-	case f.Library == logs.FranzGo, f.Library == logs.Librdkafka: // neither leaves while it is stalled
+	case f.Library == logs.FranzGo, f.Library == logs.Librdkafka && f.UsesConsumerProtocol(): // neither leaves while it is stalled
 		f.conclude(left+".", FaultDeployment)
 	case e.blocked():
 		f.conclude(left+" while a rebalance was waiting for it.", FaultSlow, FaultDeployment)

@@ -254,6 +254,7 @@ func (g *group) faults(f *Fold) []Fault {
 	changes := g.clues.changes.list()
 	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(changes, pending), g.course.last))
 	all = g.stored.revise(all, c)
+	noteMigrated(all, changes)
 	joined := firstJoins(c.clues, changes)
 	all = noteRenamed(all, joined)
 	noteRetired(all, joined)

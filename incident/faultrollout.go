@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/sim/wire"
 )
 
 // A restart that outlasts the session looks like a pause, but pauses seldom take this many members in turn at a steady pace.
@@ -119,6 +120,30 @@ func (c *classifier) noteRollouts(members int) {
 			if f.Also = nil; !c.reasoned { // a join reason would show that the process survived
 				f.Also = []FaultKind{FaultPause}
 			}
+		}
+	}
+}
+
+// noteMigrated decides the leave of a classic member whose place a new member of the consumer protocol took. Only a restart
+// changes the protocol.
+func noteMigrated(all []Fault, changes []change) {
+	var joins []logs.Instant
+	seen := map[wire.MemberID]bool{}
+	for _, e := range changes {
+		if e.kind == logs.ConsumerJoined && !e.classic && !seen[e.member] && e.at != logs.NoTime {
+			joins = append(joins, e.at)
+		}
+		seen[e.member] = true
+	}
+	for i := range all {
+		f := &all[i]
+		undecided := f.Symptom == SymptomLeft && f.Successor == "" && slices.Equal(f.Kinds, []FaultKind{FaultDeployment, FaultSlow})
+		if !undecided || f.UsesConsumerProtocol() || f.At == logs.NoTime {
+			continue
+		}
+		if j := slices.IndexFunc(joins, func(at logs.Instant) bool { return elapsed(f.At, at).Abs() < restartWithin }); j >= 0 {
+			f.Evidence, f.Also, joins = f.subject()+" left the group.", []FaultKind{FaultSlow}, joins[j+1:]
+			f.conclude("A new member of the consumer protocol took its place, as in a migration.", FaultDeployment)
 		}
 	}
 }

@@ -19,9 +19,13 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	unknownSize := make([]bool, len(all))
 	countsAll := isFrequent(headline) && headline.Rank == 0
 	othersConsume := countsAll && len(d.Stuck) == 0 && isCooperative(d.Group)
+	anchors := slices.Clone(faults)
+	if headline.Verdict == finding.CoordinatorLost && len(faults[0]) == 0 && d.unharmedByMoves() {
+		anchors[0] = d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
+	}
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
-		nearest, gap := nearestFault(faults, r.At)
+		nearest, gap := nearestFault(anchors, r.At)
 		if waited := headline.Verdict == finding.Stuck || headline.Verdict == finding.Slow; countsAll || waited && headline.At == r.At {
 			nearest, gap = 0, 0 // the headline is about this rebalance
 		}
@@ -48,7 +52,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 	}
 	for i := range d.Epochs {
-		if nearest, gap := nearestFault(faults, d.Epochs[i].At); gap <= aftermath {
+		if nearest, gap := nearestFault(anchors, d.Epochs[i].At); gap <= aftermath {
 			all[nearest].Rebalances++
 		}
 	}

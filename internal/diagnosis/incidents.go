@@ -208,7 +208,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		in.Routine, in.Findings = true, foundAt(in.Starts[0], finding.NoProblem, "got a new coordinator", *d.moved)
 		all = append(all, in)
 	}
-	return all
+	return append(all, d.topicChangeBeside(all)...)
 }
 
 // addLikeRemovals gives each incident the removals that have no finding because they have the same candidates as its own.

@@ -1,10 +1,12 @@
 package diagnosis
 
 import (
+	"slices"
 	"strings"
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis/finding"
 	"simulate/sim/trace"
 )
 
@@ -14,23 +16,50 @@ const fewTopicChanges = 2
 // addedPartitions warns of a loss that the logs do not show, because the rebalance itself is quick.
 const addedPartitions = "If partitions were added, auto.offset.reset=latest skipped the records that reached them before that rebalance."
 
+// topicChangeTitle names a routine incident that can still lose records.
+const topicChangeTitle = "topic change, which can skip records"
+
 // TopicChange describes a single change of topic metadata beside a deployment or scaling, or returns "".
 func TopicChange(g *incident.Group) string {
+	if what, r := topicChange(g); r != nil {
+		return what + " " + addedPartitions
+	}
+	return ""
+}
+
+// topicChange returns the first rebalance that a change of topics started, and a sentence about it. It returns nil if there is
+// none, or if topics keep changing.
+func topicChange(g *incident.Group) (string, *incident.Rebalance) {
 	c := first(g.Causes, func(c *incident.Cause) bool { return c.Kind == incident.MetadataChanges })
 	if c == nil || clientOf(g).library == logs.Connect || !c.Possible && c.Rebalances > fewTopicChanges {
-		return ""
+		return "", nil
 	}
 	for i := 1; i < len(g.Rebalances); i++ {
 		r := &g.Rebalances[i]
 		rejoined := r.Reason == trace.MemberRejoined || r.Reason == trace.LeaderRejoined
 		tooLateForSecondRound := r.At.Sub(g.Rebalances[i-1].Until) > incident.DefaultStuckAfter
-		if strings.Contains(r.ClientReason, "metadata") {
-			return "Topic metadata changed too. " + addedPartitions
-		} else if strings.Contains(r.ClientReason, "subscription has changed") {
-			return "A subscription changed too, as when a new topic matches a pattern. " + addedPartitions
-		} else if rejoined && c.Possible && tooLateForSecondRound {
-			return "A member also rejoined by itself, as after a slow revoke callback or a topic change. " + addedPartitions
+		switch {
+		case strings.Contains(r.ClientReason, "metadata"), rejoined && strings.Contains(r.ClientReason, "topic"):
+			return "Topic metadata changed too.", r
+		case strings.Contains(r.ClientReason, "subscription has changed"):
+			return "A subscription changed too, as when a new topic matches a pattern.", r
+		case rejoined && c.Possible && tooLateForSecondRound:
+			return "A member also rejoined by itself, as after a slow revoke callback or a topic change.", r
 		}
 	}
-	return ""
+	return "", nil
+}
+
+// topicChangeBeside returns the incident of a topic change that a client logged, unless another incident is about it.
+func (d *diagnoser) topicChangeBeside(all []finding.Incident) []finding.Incident {
+	isAboutIt := func(f finding.Finding) bool { return f.Name == incident.MetadataChanges.String() }
+	_, r := topicChange(d.Group)
+	if r == nil || r.ClientReason == "" || !all[0].Findings[0].Verdict.Problem() || slices.ContainsFunc(d.findings, isAboutIt) {
+		return nil
+	}
+	in := d.newIncident(topicChangeTitle, r.At)
+	in.Routine, in.Findings = true, foundAt(r.At, finding.NoProblem, "rebalanced for a topic change", finding.Explanation{
+		Name: incident.MetadataChanges.String(), Cause: addedPartitions,
+	})
+	return []finding.Incident{in}
 }
