@@ -236,5 +236,5 @@ func (c cure) withProbe(check liveness.Check, fault time.Duration) cure {
 		return c
 	}
 	return cure{instead: fmt.Sprintf("%s. The liveness probe can restart the pod after %s, so a longer timeout also needs "+
-		"a failureThreshold of %d", c.instead, in(check.Limit()), check.Threshold(fault))}
+		"a failureThreshold of %d, which prolongs each hang", c.instead, in(check.Limit()), check.Threshold(fault))}
 }

@@ -176,7 +176,8 @@ func (v *view) outlastsSession(e *scenario.Event, path, what string, isolated bo
 			fix = cure{instead: "shorten the interruption. A longer session timeout would prolong a rebalance that overlaps it, " +
 				"so compare with simulate run"}
 		default:
-			if fix = fix.withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough)); !cut {
+			if fix = fix.withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough)); !cut && probe.Restarts(rare(e.For)) {
+				fix.instead = "shorten the pause, or " + fix.instead
 				fix = fix.withProbe(probe, rare(e.For))
 			}
 		}

@@ -46,7 +46,7 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 		if _, restarts := diagnosis.BeyondDeployment(x.incident); restarts { // or poll timeouts, as the finding says
 			all[0].Evidence, all[0].Detail = lead.Cause, faultdetail.Loop
 		} else {
-			all[0].Evidence += diagnosis.ScaleDownHint(g, &s.story.ranked[0][0])
+			all[0].Evidence += diagnosis.UnreplacedHint(g, &s.story.ranked[0][0])
 		}
 	}
 	onlyUsualWaits := routine && !slices.ContainsFunc(all, func(c Cause) bool { return len(c.Faults) > 0 }) && onlyWaits

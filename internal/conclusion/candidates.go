@@ -102,6 +102,7 @@ func caveat(current, fixed reproduce.Outcome) string {
 
 // premise says what a fix needs that the logs do not show, or returns "".
 func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) string {
+	staticRestart := fault == incident.FaultRestart && !tested(r, answer.CloseOnExit) && !tested(r, answer.LeaveOnClose)
 	switch {
 	case fault == incident.FaultSlow && assumesBusy(r, f) && library(r) == "kafkajs": // one message may take that long
 		return "or heartbeat() in the handler"
@@ -109,7 +110,7 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 		return "if busy, not blocked"
 	case fault == incident.FaultSlow && f.ID == string(answer.LowerSession):
 		return "can evict a busy consumer"
-	case f.ID == string(answer.LowerSession) && outlastsSessions(r): // static members often have state, which then moves sooner
+	case f.ID == string(answer.LowerSession) && (outlastsSessions(r) || staticRestart): // static members often have state
 		return "if partitions have no state"
 	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && mayBeCrashLoop(r):
 		return "not if killed"

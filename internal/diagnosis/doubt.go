@@ -222,11 +222,16 @@ func (d *diagnoser) unexplainedStop(f *incident.Fault) findings {
 
 const asInScaleDown = " No member joined afterwards, as in a scale-down."
 
-// ScaleDownHint returns a sentence to append to the evidence of a leave that no member followed, or "".
-func ScaleDownHint(g *incident.Group, f *incident.Fault) string {
+// UnreplacedHint returns sentences to append to the evidence of a leave that no member followed soon, or "".
+func UnreplacedHint(g *incident.Group, f *incident.Fault) string {
+	const mayFail = " Check the logs of any new consumers for startup errors and INCONSISTENT_GROUP_PROTOCOL."
 	d := newDiagnoser(g, incident.Options{})
-	if rank := d.rank(f); rank > 0 && d.noneFollowed(f, false) && !d.desertedBy(d.faults[rank-1]) {
-		return asInScaleDown
+	switch rank := d.rank(f); {
+	case rank == 0:
+	case d.noneFollowed(f, false) && !d.desertedBy(d.faults[rank-1]):
+		return asInScaleDown + mayFail
+	case d.severalStayedAway(f):
+		return " No replacement joined for minutes." + mayFail
 	}
 	return ""
 }

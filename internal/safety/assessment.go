@@ -122,13 +122,18 @@ func (a *Assessment) WaitsOutStall() bool {
 		a.Daily.Rated == 0 && a.Daily.Chosen > a.Daily.Current*9/10
 }
 
+// LeavesErrors reports whether the cause makes consumers fail, and still does with the chosen settings.
+func (a *Assessment) LeavesErrors() bool {
+	fails := a.Cause != nil && a.Cause.Blame.IsAmong([]answer.Fault{answer.ClientError, answer.DuplicateID})
+	return fails && (len(a.Cured) == 0 || a.Fatal != "")
+}
+
 // CauseComesFirst reports whether the chosen settings should wait until the scenario's cause is fixed.
 func (a *Assessment) CauseComesFirst() bool {
 	if a == nil || a.Cause == nil {
 		return false
 	}
-	leavesErrors := a.Cause.Blame.IsAmong([]answer.Fault{answer.ClientError, answer.DuplicateID}) && len(a.Cured) == 0
-	return leavesErrors || a.Cause.Advises(answer.UndoChange) || a.WorsensCause() || a.WaitsOutStall() || a.AwaitsBrokers()
+	return a.LeavesErrors() || a.Cause.Advises(answer.UndoChange) || a.WorsensCause() || a.WaitsOutStall() || a.AwaitsBrokers()
 }
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.

@@ -145,7 +145,8 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		followsLag := slices.ContainsFunc(remedy.Fleets(b.Scenario, b.Group.Name), remedy.FollowsLag)
 		overlaps := len(b.Scenario.Events) > 1 || slices.Contains(p.Faults, answer.SlowCallback) || followsLag
 		mayBeChance := p.ID == answer.Cooperative && overlaps || b.isLucky(before, baseline)
-		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {
+		// More harm without a fault is usually only the timing of one run.
+		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal && r.Effect != answer.Harmful {
 			if thinlySpread := 4*after[0].Downtime < 3*before[0].Downtime-time.Minute; thinlySpread && !p.Removal {
 				r.Notes = []string{"It saves less than a second per partition, averaged over the group."}
 			}

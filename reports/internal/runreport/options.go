@@ -41,7 +41,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		leads := g.Next < 0 && len(o.Table.Rows) == 0 // the first row has to say why it is not advised
 		needsNote := g.Options[i].OtherFault || option.Effect == answer.Undecided && !leads && !g.Options[i].Tempting
 		switch name := textfmt.Clean(option.Name); {
-		case option.Removal && !option.Effect.Gains(): // more harm without a fault is only the timing of the others
+		case option.Removal && !option.Effect.Gains():
 		case option.Removal:
 			removals = append(removals, fmt.Sprintf("%s: %s partition-minutes, %s.", textfmt.Capital(name),
 				textfmt.PartitionMinutes(option.Downtime), metrics.Plural(option.HealthyEvictions, "healthy eviction")))
