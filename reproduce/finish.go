@@ -200,7 +200,20 @@ func (t *trial) remaining() []Remaining {
 		all = append(all, Remaining{since(s.start, s.slowest.Since), "a revocation of " + metrics.Duration(s.slowest.For()), "of " + metrics.Duration(t.revocation)})
 	}
 	stable.Sort(all, func(a, b Remaining) int { return cmp.Compare(a.At, b.At) })
-	return all
+	return withoutSwaps(all)
+}
+
+// withoutSwaps drops the events that both the log and the run have at about the same time, only in another order.
+func withoutSwaps(all []Remaining) (kept []Remaining) {
+	for _, d := range all {
+		isOtherSide := func(o Remaining) bool { return o.Logged == d.Simulated && o.Simulated == d.Logged && d.At-o.At <= Within }
+		if i := slices.IndexFunc(kept, isOtherSide); i >= 0 {
+			kept = slices.Delete(kept, i, i+1)
+		} else {
+			kept = append(kept, d)
+		}
+	}
+	return kept
 }
 
 func somebody(whom string) string { return cmp.Or(whom, "an unnamed member") }

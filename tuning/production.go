@@ -97,6 +97,9 @@ func (s *Search) faultError() error {
 
 // improved returns the current settings with only the cures, and with the changes that are worth making too.
 func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, best *candidate) {
+	if s.cause != nil && s.cause.Advises(answer.UndoChange) { // the event overrides what the search would vary
+		return s.present, s.present
+	}
 	cured = s.tried(s.simplified(ctx, s.cure(ctx, s.withSmallerBatches(s.withTolerantProbe()), a), noParam))
 	best = cured
 	if c := s.cause; c != nil && (c.Blame.Fault == answer.LivenessProbe && c.Blame.Downtime == 0 || c.Blame.Fault == answer.OffsetsWrites) {

@@ -168,6 +168,7 @@ func (s *Search) warnOfBatch(best *candidate, x *remedy.Exposure) {
 func (s *Search) fitUnscripted(r *safety.Range, f *scenario.Fleet, x remedy.Exposure) {
 	c, survived := &f.Plan.Config, s.report.Production.Chosen.Batch
 	delaysRejoin := c.MaxPollInterval == 0 && survived != safety.Unlimited && !remedy.SilentInStall(f)
+	measured := !s.report.Production.Chosen.Unformed && !s.report.Production.Chosen.Partial
 	delay := c.Spring.BackOffBefore(c.Spring.MaxRetries)
 	if delaysRejoin {
 		delay = x.Batch
@@ -178,7 +179,7 @@ func (s *Search) fitUnscripted(r *safety.Range, f *scenario.Fleet, x remedy.Expo
 	fits := answer.RoundUp(answer.WithMargin(delay))
 	if delay <= survived {
 		fits = min(fits, f.Plan.RebalanceTimeout())
-	} else if delaysRejoin { // lint warns about a back-off
+	} else if delaysRejoin && measured { // lint warns about a back-off
 		fix := "Shorten the " + x.BatchName() + ", or raise " + r.Key + " to " + remedy.Span(fits) + "."
 		if s.report.Production.Costly {
 			fix = "Shorten the " + x.BatchName() + "."

@@ -247,7 +247,7 @@ func (s *Search) warnOfOverride(now *scenario.Scenario, f *scenario.Fleet) {
 		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d changes %s from %s to %s, but tune varies and measures only the "+
 			"fleet's own values. Undo that change, or move it to the fleet and tune again.", c.Event+1, c.Key, c.From, c.To))
 	} else if event := remedy.Migration(now, f); event >= 0 {
-		r.Production.Ranges, r.Production.Overridden = nil, remedy.SessionKey
+		r.Production.Ranges, r.Production.Overridden = nil, "group.protocol"
 		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d moves the group to the consumer protocol, where the brokers set "+
 			"the session timeout. To tune that state, set group.protocol in the fleet and remove the event.", event+1))
 	}

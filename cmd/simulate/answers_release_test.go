@@ -43,19 +43,16 @@ func TestTheFirstFixUndoesAChangeThatTightenedTheLimit(t *testing.T) {
 	for _, c := range []struct{ change, event, fix string }{
 		{"max.poll.interval.ms = 20000", "stall", "Fix Set max.poll.interval.ms back to 5m"},
 		{"session.timeout.ms = 10000", "pause", "Fix Set session.timeout.ms back to 45s"},
-		{"session.timeout.ms = 10000\nconfig.max.poll.interval.ms = 20000", "pause", "Fix Set session.timeout.ms back to 45s"},
+		{"session.timeout.ms = 10000\nconfig.max.poll.interval.ms = 20000", "pause", "back to 45s, and max.poll.interval.ms back to 5m"},
 	} {
 		t.Chdir(t.TempDir())
 		saveApp(t, underLoad(15), fleetOf("java", 3, "0s", false),
 			eventAt("2m", "rolling-restart", `who = "app"`, `down = "2s"`, `gap = "10s"`, "config."+c.change)+
 				eventAt("8m", c.event, `who = "app-1"`, `for = "30s"`))
 
-		screen := screenOf(t, "run", "app.toml", "--no-verify")
+		screen := screenOf(t, "run", "app.toml")
 
 		wantAll(t, screen, c.fix)
-		if c.event == "pause" {
-			wantNone(t, screen, "max.poll.interval.ms back")
-		}
 	}
 }
 
@@ -113,4 +110,36 @@ func TestAConsumerThatExpiresTwiceIsNoDeployment(t *testing.T) {
 
 	wantAll(t, screen, "EVICTION", "restart without LeaveGroup")
 	wantNone(t, screen, "once each")
+}
+
+func TestTheOptionToTryUndoesAHarmfulRelease(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range testenv.Sample([]string{"java", "kafka-python", "spring"}) {
+		release := eventAt("5m", "rolling-restart", `who = "app"`, "batch = 4", `down = "70s"`, "config.max.poll.interval.ms = 30000")
+		saveApp(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 8, rate = \"30/s\" }]",
+			fleetOf(client, 4, "0s", false)+"\nper-record = \"100ms\"", release)
+
+		if fix := triedFix(t); fix != "undo-change" {
+			t.Errorf("%s: the option to try is %q", client, fix)
+		}
+	}
+}
+
+// Batches of 4s to 16s outlast the poll interval of a release, until its rollback.
+func TestEveryCommandRestoresATooShortPollInterval(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, `duration = "30m"
+topic = [{ name = "t", partitions = 12, rate = "40/s" }]`, fleetOf("java", 4, "15s", false)+`
+per-record = "20ms"
+processing = { min = "4s", max = "16s" }
+pod.kind = "deployment"
+config.enable.auto.commit = false`, pollRelease("8m", "10000")+pollRelease("18m", "300000"))
+
+	tuned := screenOf(t, "tune", "app.toml")
+	wantAll(t, tuned, "Try undo the event's change")
+	wantNone(t, tuned, "Recommended", "max.poll.records=")
+	reproduced := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, reproduced, "Option A max.poll.interval.ms=")
+	wantNone(t, reproduced, "No tested change helps")
 }

@@ -198,7 +198,7 @@ func (c Case) isSlowWork() bool {
 func (c Case) Candidates() []FixID { return c.forCause(c.faultCandidates()) }
 
 func (c Case) faultCandidates() []FixID {
-	ids := c.faultFixes()
+	ids := append([]FixID{UndoChange}, c.faultFixes()...)
 	if c.Refused {
 		ids = append(ids, Dynamic)
 	}

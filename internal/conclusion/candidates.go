@@ -83,6 +83,8 @@ func cannotActOn(r *reproduce.Reproduction, f reproduce.Fix, fault incident.Faul
 		return fault == incident.FaultPause || fault == incident.FaultNetwork || fault == incident.FaultSlow
 	case answer.Dynamic: // a silent member keeps its partitions for one session timeout, static or not
 		return fault == incident.FaultPause || fault == incident.FaultNetwork
+	case answer.RaiseSession: // a hung consumer kept its session until its process was killed
+		return fault == incident.FaultSlow && firstDetail(r) == faultdetail.Hung
 	case answer.LowerSession: // no session expires in an ordinary shutdown
 		return fault == incident.FaultDeployment && len(r.Causes) > 1 && firstDetail(r) == incident.NoDetail
 	}

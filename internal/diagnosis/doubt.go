@@ -252,10 +252,11 @@ func (d *diagnoser) severalStayedAway(f *incident.Fault) bool {
 func (d *diagnoser) unknownState() findings {
 	// A new coordinator loads the group as it is by then, which says nothing about the rebalances before.
 	knownOnlyByLoad := d.Consumer && d.moved != nil && d.planned != d.moved && d.TimeIn[incident.Unknown] > 0 && d.TimeIn[incident.Reconciling] == 0
+	rolledBack := !d.Consumer && d.EpochCount > 0 && d.TimeIn[incident.Unknown] > 0 && d.TimeIn[incident.Reconciling] == 0
 	switch {
-	case d.State != incident.Unknown && d.State != incident.Elsewhere && !knownOnlyByLoad, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
+	case d.State != incident.Unknown && d.State != incident.Elsewhere && !knownOnlyByLoad && !rolledBack, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
 		return nil
-	case d.Consumer:
+	case d.Consumer, rolledBack:
 		e := *cmp.Or(d.planned, &finding.Explanation{})
 		e.Cause = strings.Replace(e.Cause, needsNoFix, "If it was planned and the group's lag did not grow, it needs no fix.", 1)
 		return found(finding.Inconclusive, "had no eviction, but this log cannot show a slow rebalance", e)

@@ -92,10 +92,13 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		return d.moved
 	}
 	e.Cause = "This looks like " + e.Cause + "."
-	if d.cause(incident.Migration) != nil {
+	migrated := d.cause(incident.Migration) != nil
+	if migrated && !d.Consumer && d.EpochCount > 0 {
+		e.Cause += " The group moved to the consumer protocol and back."
+	} else if migrated {
 		e.Cause += " The log also shows a migration of the rebalance protocol."
 	}
-	if total > 0 {
+	if total > 0 && (!migrated || d.TimeIn[incident.Unknown] == 0) { // otherwise it counts only the classic ones
 		e.Cause += fmt.Sprintf(" The rebalances took %s in total.", rounded.Duration(total))
 	}
 	if slices.ContainsFunc(d.Rebalances, d.refills) {

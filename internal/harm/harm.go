@@ -114,6 +114,11 @@ type Fault struct {
 	blockers map[clock.Time][]string // the processes that each prolonged rebalance waited for, by its start
 }
 
+// Earliest returns the first occurrence.
+func (f *Fault) Earliest() *Occurrence {
+	return slices.MinFunc(f.Occurrences, func(a, b *Occurrence) int { return cmp.Compare(a.At, b.At) })
+}
+
 // Worst returns the most harmful occurrence.
 func (f *Fault) Worst() *Occurrence { return f.Occurrences[0] }
 

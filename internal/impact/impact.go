@@ -416,6 +416,8 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 	noMoreDowntime := down.After <= 1.01*down.Before
 	// Far more downtime without the restarts means that they ended a hang.
 	sparesPods := trend(Probed) < 0 && down.After < 1.5*down.Before+Downtime(partitions).Noise
+	// Rebalances then wait for the members that they used to evict.
+	endsEvictionLoop := evictions < 0 && shift(HealthyEvictions).After == 0 && halvesRebalances && down.After < 1.5*down.Before
 	switch {
 	case failures > 0 || evictions > 0 || progress < 0 || trend(Loss) > 0 || Overloads(shift):
 		return answer.Harmful
@@ -423,7 +425,8 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 		return answer.Helps
 	case progress > 0 && stalls.After <= 0.5: // a group that makes no progress has little downtime to compare
 		return answer.Helps
-	case downtime > 0 && (failures < 0 || lag < 0 || paysForACrash || sparesPods || wait <= 0 && (evictions < 0 || halvesRebalances)):
+	case downtime > 0 && (failures < 0 || lag < 0 || paysForACrash || sparesPods || wait <= 0 && (evictions < 0 || halvesRebalances)),
+		downtime > 0 && endsEvictionLoop:
 		return answer.TradeOff
 	case downtime > 0:
 		return answer.Harmful

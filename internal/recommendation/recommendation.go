@@ -83,7 +83,7 @@ var otherSettings = []answer.FixID{
 	answer.RaiseMinimum, answer.UniqueInstance, answer.StableTopics, answer.UnsubscribeFirst, answer.SubscribeByName,
 	answer.LowerTasksDelay, answer.SecondConsumer, answer.RaiseLagThreshold, answer.RestartApart, answer.Replay,
 	answer.FixMemory, answer.FixError, answer.RepairService, answer.FinishListener, answer.RaiseRetries, answer.KeepRunning,
-	answer.AwaitJoin, answer.KeepOnePod, answer.UndoChange,
+	answer.AwaitJoin, answer.KeepOnePod,
 }
 
 // needsOtherSetting reports whether the cause has such a fix, or is a liveness probe that the search has left alone.
@@ -149,6 +149,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	switch {
 	case t.Margin != nil && t.Margin.FatalErrors:
 		return finding(answer.Warn, "CONSUMERS FAIL", "fatal errors occur, and no change is recommended")
+	case a.AwaitsUndo():
+		return finding(answer.Warn, fixCause, "undo the event's change, then tune again")
 	case a.Current.Unformed:
 		return finding(answer.Warn, fixCause, "the group never forms, and no timeout changes that")
 	case a.Doubt != nil && len(a.Incurable) == 0:
@@ -231,8 +233,6 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 	switch {
 	case a.AwaitsBrokers():
 		return "repair the brokers before you apply the change below"
-	case a.Cause != nil && a.Cause.Advises(answer.UndoChange):
-		return "undo the event's change, then tune again"
 	case a.WorsensCause() && a.Cause.OtherLoop != "":
 		return "stop the " + a.Cause.OtherLoop + " before you apply the change below"
 	case a.WorsensCause():

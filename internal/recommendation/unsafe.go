@@ -13,7 +13,7 @@ const otherFaultFirst = "Fix the cause, then tune again."
 
 // unsafe names the faults that evict healthy members with every tested setting, and says why. It returns "" if there is none.
 func unsafe(a *safety.Assessment) string {
-	if len(a.Incurable) == 0 {
+	if len(a.Incurable) == 0 || a.AwaitsUndo() {
 		return ""
 	}
 	settings, harm := "tested setting", "healthy evictions"

@@ -101,6 +101,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	switch id {
 	case answer.RaiseSession, answer.LowerSession, answer.RaisePoll, answer.LowerPoll, answer.OutlastHeartbeat:
 		return z.timeout(id)
+	case answer.UndoChange:
+		return z.undo()
 	case answer.LowerHeartbeat:
 		return when(!c.ConsumerProtocol, heartbeatAtMost(answer.DefaultHeartbeat))
 	case answer.MoreHeartbeats:

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"simulate/internal/answer"
+	"simulate/internal/harm"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
@@ -62,6 +64,48 @@ func Reconfigurations(s *scenario.Scenario, f *scenario.Fleet) (all []Reconfigur
 		}
 	}
 	return all
+}
+
+// Reconfigured lists the reconfigurations before the fault evicted a healthy member. It returns nil if it evicted none.
+func (x Subject) Reconfigured() []Reconfiguration {
+	fleet := x.Fleet()
+	if fleet == nil || x.Fault.Blame().HealthyEvictions == 0 {
+		return nil
+	}
+	began := x.Fault.Earliest().At
+	if i := slices.IndexFunc(x.Fault.Removals, func(r harm.Removal) bool { return r.Healthy }); i >= 0 {
+		began = x.Fault.Removals[i].At // batches can be as long before a change, without evictions
+	}
+	isLater := func(r Reconfiguration) bool { return x.Scenario.Events[r.Event].At > began.SinceStart() }
+	return slices.DeleteFunc(Reconfigurations(x.Scenario, fleet), isLater)
+}
+
+// Tightened lists the limits that an event of Reconfigured tightened, if the members exceeded one of them. The others can
+// evict a member once that one is restored.
+func (x Subject) Tightened() []Reconfiguration {
+	all := slices.DeleteFunc(x.Reconfigured(), func(r Reconfiguration) bool { return !r.Tightens })
+	if len(all) == 0 {
+		return nil
+	}
+	c, harmful := x.Case(), map[int]bool{}
+	for _, r := range all {
+		exceeded := c.PollExpired
+		if LimitsSession(r.Key) {
+			exceeded = c.SessionExpired || r.Key == HeartbeatKey && c.Fault == answer.ShortTimeout
+		}
+		harmful[r.Event] = harmful[r.Event] || exceeded
+	}
+	return slices.DeleteFunc(all, func(r Reconfiguration) bool { return !harmful[r.Event] })
+}
+
+// undo gives the events that tightened a limit the fleet's own value.
+func (z *sizer) undo() Proposal {
+	var changes []scenario.Change
+	for _, r := range z.Subject.Tightened() {
+		changes = append(changes, scenario.Change{Key: r.path(), Value: r.From})
+	}
+	same := func(*scenario.Scenario, []*scenario.Fleet) []scenario.Change { return changes }
+	return Proposal{Title: "undo the event's change", changes: same}
 }
 
 // withEvents repeats the changes of fleets in the events that would override them.

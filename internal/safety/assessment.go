@@ -54,7 +54,7 @@ type Assessment struct {
 	PartlyCurable    bool   // a longer timeout would prevent some evictions, but the judge finds it harmful in the script's failover
 	Hangs            bool   // a consumer of the script never polls again, and no shorter poll interval was tested
 	ByChance         bool   // the change may only let a scripted fault miss its member
-	Overridden       string // a timeout or batch size that an event changes, so that the search cannot vary it; or ""
+	Overridden       string // a setting that an event changes, so that the search cannot vary its timeouts; or ""
 	UndecidedSession string // why the scenario cannot decide the session timeout; "" if it can
 
 	WaitsLongForCrashes bool // the scenario's crashes last over twice the default session timeout, and it has no pause
@@ -115,6 +115,9 @@ func (a *Assessment) AwaitsBrokers() bool {
 	return a != nil && a.Cause != nil && a.Cause.Blame.Fault == answer.OffsetsWrites
 }
 
+// AwaitsUndo reports whether the cause is an event that tightened a limit. No setting of the fleet is searched then.
+func (a *Assessment) AwaitsUndo() bool { return a.Cause != nil && a.Cause.Advises(answer.UndoChange) }
+
 // WaitsOutStall reports whether the chosen poll interval ends the evictions in a scripted stall, but not its downtime. That is
 // right only if the stall is slow work, which the scenario does not say. a may be nil.
 func (a *Assessment) WaitsOutStall() bool {
@@ -133,7 +136,7 @@ func (a *Assessment) CauseComesFirst() bool {
 	if a == nil || a.Cause == nil {
 		return false
 	}
-	return a.LeavesErrors() || a.Cause.Advises(answer.UndoChange) || a.WorsensCause() || a.WaitsOutStall() || a.AwaitsBrokers()
+	return a.LeavesErrors() || a.WorsensCause() || a.WaitsOutStall() || a.AwaitsBrokers()
 }
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.

@@ -134,31 +134,20 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 // reconfigured names the limits that an event had changed before a fault evicted healthy members, or returns "". It also returns
 // the fix that undoes those changes which tightened a limit that the members exceeded.
 func (g *group) reconfigured(fault *harm.Fault) (text string, undo []answer.Fix) {
-	fleet := g.subject(fault).Fleet()
-	if fleet == nil || fault.Blame().HealthyEvictions == 0 {
-		return "", nil
-	}
-	c, began := g.subject(fault).Case(), earliest(fault).At
-	if i := slices.IndexFunc(fault.Removals, func(r harm.Removal) bool { return r.Healthy }); i >= 0 {
-		began = fault.Removals[i].At // batches can be as long before a change, without evictions
-	}
-	var sentences, reverts []string
+	x := g.subject(fault)
+	var sentences []string
 	previous := -1
-	for _, r := range remedy.Reconfigurations(g.report.Input, fleet) {
+	for _, r := range x.Reconfigured() {
 		e := &g.report.Input.Events[r.Event]
-		if e.At > began.SinceStart() {
-			continue
-		}
 		who := fmt.Sprintf("The %s at %s had", e.Do, textfmt.Duration(e.At))
 		if r.Event == previous {
 			who = "It had also"
 		}
 		sentences, previous = append(sentences, fmt.Sprintf("%s changed %s from %s to %s.", who, r.Key, r.From, r.To)), r.Event
-		exceeded := c.PollExpired
-		if remedy.LimitsSession(r.Key) {
-			exceeded = c.SessionExpired || r.Key == remedy.HeartbeatKey && fault.Kind == answer.ShortTimeout
-		}
-		if back := remedy.Profile(fleet).OwnName(r.Key) + " back to " + r.From; r.Tightens && exceeded && !slices.Contains(reverts, back) {
+	}
+	var reverts []string
+	for _, r := range x.Tightened() {
+		if back := remedy.Profile(x.Fleet()).OwnName(r.Key) + " back to " + r.From; !slices.Contains(reverts, back) {
 			reverts = append(reverts, back)
 		}
 	}
@@ -309,7 +298,7 @@ func recurrence(fault *harm.Fault) string {
 	apart := func(o *harm.Occurrence) bool { return o.At.Sub(fault.Worst().At).Abs() > harm.Noticeable }
 	if n := len(fault.Occurrences); verb != "" && len(members) == 1 && n > 1 {
 		onset := ""
-		if first := earliest(fault); apart(first) && fault.Kind != answer.Crash { // the cause describes the worst one
+		if first := fault.Earliest(); apart(first) && fault.Kind != answer.Crash { // the cause describes the worst one
 			onset = ", first at " + at(first.At)
 		}
 		return "In all, " + textfmt.Short(members[0]) + verb + metrics.Times(n) + onset + "."
@@ -324,10 +313,6 @@ func recurrence(fault *harm.Fault) string {
 		return textfmt.Listed(members) + " stalled together, so check what they share."
 	}
 	return "In all, this affected " + textfmt.Listed(members) + "."
-}
-
-func earliest(fault *harm.Fault) *harm.Occurrence {
-	return slices.MinFunc(fault.Occurrences, func(a, b *harm.Occurrence) int { return cmp.Compare(a.At, b.At) })
 }
 
 // happened describes an occurrence in a sentence. It returns "" if the trace does not say what happened.

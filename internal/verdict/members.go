@@ -89,7 +89,7 @@ func (g *group) errors(fault *harm.Fault, list []metrics.Failure, level answer.L
 	}
 	first, count, cause := &list[0], metrics.Plural(len(list), noun), fault.Worst()
 	if cause.At > first.At { // it cannot explain an earlier error
-		cause = earliest(fault)
+		cause = fault.Earliest()
 	}
 	f := &answer.Finding{
 		Level: level, Title: title, Summary: g.name + " had " + count, Brief: count,

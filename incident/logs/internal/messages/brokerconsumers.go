@@ -70,7 +70,9 @@ func upgradeRefusal(m *message, e *Event) bool {
 }
 
 func leaveReason(_ *message, e *Event) bool {
-	e.ClientReason, e.Text = e.Text, ""
+	if e.ClientReason, e.Text = e.Text, ""; e.ClientReason == noReason {
+		e.ClientReason = ""
+	}
 	return true
 }
 

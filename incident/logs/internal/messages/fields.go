@@ -244,9 +244,12 @@ func partitions(list []string, text []byte, n *Names) []string {
 	return list
 }
 
+// noReason is what the coordinator logs if the client gave none.
+const noReason = "not provided"
+
 // clientReason leaves out what the coordinator says when the client gave none.
 func clientReason(reason []byte, n *Names) string {
-	if string(reason) == "not provided" {
+	if string(reason) == noReason {
 		return ""
 	}
 	return n.Text(reason)
