@@ -206,7 +206,9 @@ func (t *trial) remaining() []Remaining {
 // withoutSwaps drops the events that both the log and the run have at about the same time, only in another order.
 func withoutSwaps(all []Remaining) (kept []Remaining) {
 	for _, d := range all {
-		isOtherSide := func(o Remaining) bool { return o.Logged == d.Simulated && o.Simulated == d.Logged && d.At-o.At <= Within }
+		isOtherSide := func(o Remaining) bool {
+			return o.Logged == d.Simulated && o.Simulated == d.Logged && d.At-o.At <= Within
+		}
 		if i := slices.IndexFunc(kept, isOtherSide); i >= 0 {
 			kept = slices.Delete(kept, i, i+1)
 		} else {
