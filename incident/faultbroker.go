@@ -86,6 +86,7 @@ func classify(all []clue, clients []*clientLog, members int, filtered bool) *cla
 	c.shareReturn()
 	suspectSlow(c.faults)
 	c.noteRollouts(members)
+	c.noteScaleIn()
 	c.noteSharedRestarts(members)
 	return c
 }

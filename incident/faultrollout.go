@@ -124,6 +124,43 @@ func (c *classifier) noteRollouts(members int) {
 	}
 }
 
+// noteScaleIn puts a shutdown first for members that left together and for good, if they were the last ones to be added.
+// Kubernetes scales down five minutes after the load falls, which is also the default poll interval.
+func (c *classifier) noteScaleIn() {
+	mayBeHung := func(f *Fault) bool {
+		return f.Symptom == SymptomLeft && f.Successor == "" && slices.Equal(f.Kinds, []FaultKind{FaultSlow, FaultDeployment})
+	}
+	for _, leaves := range inSeries(c.faults, mayBeHung) {
+		together := len(leaves) > 1 && elapsed(leaves[0].At, leaves[len(leaves)-1].At) < prompt
+		if !together || leaves[0].blocked >= slowJoin || !c.wereAddedLast(leaves) {
+			continue
+		}
+		for _, f := range leaves {
+			f.Evidence = f.subject() + " left the group without giving a reason."
+			f.conclude("The newest members left together, as in a scale-down.", FaultDeployment, FaultSlow)
+		}
+	}
+}
+
+// wereAddedLast reports whether some faults are of exactly those client IDs that joined a running group last.
+func (c *classifier) wereAddedLast(faults []*Fault) bool {
+	earliest := len(c.clues)
+	for _, f := range faults {
+		joins := c.newcomers[f.Client]
+		if len(joins) == 0 {
+			return false
+		}
+		earliest = min(earliest, joins[0])
+	}
+	newer := 0
+	for _, joins := range c.newcomers {
+		if joins[0] >= earliest && c.clues[joins[0]].at < faults[0].At {
+			newer++
+		}
+	}
+	return newer == len(faults) && newer < len(c.newcomers) && slices.ContainsFunc(c.clues[:earliest], ofKind(logs.Completing))
+}
+
 // noteMigrated decides the leave of a classic member whose place a new member of the consumer protocol took. Only a restart
 // changes the protocol.
 func noteMigrated(all []Fault, changes []change) {

@@ -225,7 +225,13 @@ func restartSentence(c *causes, out *Group) string {
 			"(no LeaveGroup), so the coordinator waited for its session to expire", subject(c.wait.who), rounded.Duration(c.wait.took)))
 	}
 	if c.returned > 0 {
-		parts = append(parts, fmt.Sprintf("%s left, and %d joined with the same client ID within a minute", metrics.Plural(out.LeaveCount, "member"), c.returned))
+		stopped := out.LeaveCount
+		for _, l := range out.Leaves {
+			if l.PollTimeout { // another cause counts it
+				stopped--
+			}
+		}
+		parts = append(parts, fmt.Sprintf("%s left, and %d joined with the same client ID within a minute", metrics.Plural(stopped, "member"), c.returned))
 	}
 	if c.staticReplaced > 0 {
 		parts = append(parts, "a static member rejoined with a new member ID"+repeated(c.staticReplaced))

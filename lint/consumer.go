@@ -197,13 +197,15 @@ func (v *view) serverAssignor(g group) string {
 
 func migrationRefused(v *view) {
 	policy := v.Broker.Consumer.MigrationPolicy
-	check := func(path string, joins, runs *consumers.Plan) {
+	check := func(path string, joins, runs *consumers.Plan) (refused bool) {
 		up := joins.Config.ConsumerProtocol
-		if joins.Group == runs.Group && up != runs.Config.ConsumerProtocol && (policy == "disabled" || policy == "downgrade" && up) {
+		refused = joins.Group == runs.Group && up != runs.Config.ConsumerProtocol && (policy == "disabled" || policy == "downgrade" && up)
+		if refused {
 			v.report(path, cure{"allow the migration, or stop all consumers first", "broker.group.consumer.migration.policy=bidirectional"},
 				"group.consumer.migration.policy is %s, so a member with group.protocol=%s cannot join the running %s group %s",
 				policy, joins.Config.Protocol(), runs.Config.Protocol(), joins.Group)
 		}
+		return refused
 	}
 	for _, g := range v.groups {
 		first := &v.Fleets[slices.MinFunc(g.fleets, func(a, b int) int { return cmp.Compare(v.Fleets[a].StartAt, v.Fleets[b].StartAt) })]
@@ -213,12 +215,17 @@ func migrationRefused(v *view) {
 			}
 		}
 	}
-	for i := range v.Events {
+	kept := map[string]*consumers.Plan{} // by the members that a refused change left running
+	for _, i := range v.changes {
 		e := &v.Events[i]
 		for _, r := range v.targets(e) {
 			f := r.Fleet
-			if e.Plan != nil && overlaps(e, f) && !v.goneBy(e.At, f) {
-				check(eventKey(i, "config."+groupProtocol), e.Plan, &f.Plan)
+			runs := cmp.Or(kept[f.Name], &f.Plan)
+			refused := overlaps(e, f) && !v.goneBy(e.At, f) && check(eventKey(i, "config."+groupProtocol), e.Plan, runs)
+			if whole(e, f) {
+				delete(kept, f.Name)
+			} else if refused {
+				kept[f.Name] = runs
 			}
 		}
 	}

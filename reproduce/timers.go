@@ -67,6 +67,7 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 	var b bounds
 	var silences []silence
 	needed := time.Duration(0) // by the hypothesis, not by the log
+	guessedLeast := false      // the lower bound holds only for the assumed fault
 	if s.sketch {
 		b, _ = d.sketchBounds(f)
 		if logged := b.most > 0 && (b.most-b.least).Abs() < time.Second; !logged {
@@ -84,8 +85,12 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 			needed = max(needed, since(l.fault.Until, l.fault.At)+time.Second)
 		}
 		if l.end == expired && !s.neverJoined(l) {
+			least := b.least
 			if known := d.boundSession(&b, l, heartbeat); known > 0 {
 				silences = append(silences, silence{known: known})
+			}
+			if b.least > least {
+				guessedLeast = silenceIsUndecided(l.fault)
 			}
 		}
 	}
@@ -118,7 +123,16 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 	candidates := slices.Concat([]time.Duration{10 * time.Second, 30 * time.Second}, usualSessions)
 	stable.Sort(candidates, func(x, y time.Duration) int { return fitting(silences, y, heartbeat) - fitting(silences, x, heartbeat) })
 	value := within.choose(append([]time.Duration{cmp.Or(d.choices.session, usual), usual}, candidates...)...)
+	if guessedLeast {
+		b.least = 0
+	}
 	return b.setting(sessionTimeout, value, usual)
+}
+
+// silenceIsUndecided reports whether the candidates of an expiry differ in when the heartbeats stopped. A busy member keeps
+// sending them, and a coordinator move ends them at once.
+func silenceIsUndecided(f *incident.Fault) bool {
+	return len(f.Kinds) > 1 && (slices.Contains(f.Kinds, incident.FaultSlow) || slices.Contains(f.Kinds, incident.FaultCoordinator))
 }
 
 // boundSession narrows the session timeout by one eviction, and returns the time since the member was last heard.

@@ -140,6 +140,6 @@ config.enable.auto.commit = false`, pollRelease("8m", "10000")+pollRelease("18m"
 	wantAll(t, tuned, "Try undo the event's change")
 	wantNone(t, tuned, "Recommended", "max.poll.records=")
 	reproduced := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
-	wantAll(t, reproduced, "Option A max.poll.interval.ms=")
+	wantAll(t, reproduced, "A) max.poll.interval.ms=")
 	wantNone(t, reproduced, "No tested change helps")
 }

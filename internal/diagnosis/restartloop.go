@@ -166,7 +166,8 @@ func (d *diagnoser) restartedAgain() findings {
 // explainsLeaves reports whether a finding, or the faults of some incidents, already account for the members that left.
 func (d *diagnoser) explainsLeaves(faults [][]incident.Fault) bool {
 	aboutLeaves := func(f finding.Finding) bool {
-		return f.Root || isFrequent(f) || d.isLesserSwings(&f) || f.Name == incident.Restarts.String() || f.Verdict == finding.BrokerError
+		countsLeaves := isFrequent(f) && (isFrequent(d.findings[0]) || f.Name != incident.PollTimeouts.String())
+		return f.Root || countsLeaves || d.isLesserSwings(&f) || f.Name == incident.Restarts.String() || f.Verdict == finding.BrokerError
 	}
 	isLeave := func(f incident.Fault) bool { return mayBeGraceful(&f) }
 	return slices.ContainsFunc(d.findings, aboutLeaves) || slices.ContainsFunc(slices.Concat(faults...), isLeave)

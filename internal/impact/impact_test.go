@@ -21,7 +21,9 @@ func TestJudge(t *testing.T) {
 		"shorter wait":                 {stuck, Impact{Downtime: hour, LongestWait: minute / 3, Rebalances: 4}, answer.Helps},
 		"no eviction, more downtime":   {evicting, Impact{Downtime: 2 * hour, Rebalances: 12}, answer.TradeOff},
 		"no eviction, longer wait":     {evicting, Impact{Downtime: 2 * hour, LongestWait: hour, Rebalances: 12}, answer.Harmful},
-		"the same, beside a crash": {
+		"a loop ends, longer wait":     {evicting, Impact{Downtime: 70 * minute, LongestWait: minute, Rebalances: 3}, answer.TradeOff},
+		"a loop ends, far longer wait": {evicting, Impact{Downtime: 2 * hour, LongestWait: hour, Rebalances: 3}, answer.Harmful},
+		"longer wait beside a crash": {
 			Impact{Downtime: hour, HealthyEvictions: 1, exited: 1}, Impact{Downtime: 2 * hour, LongestWait: hour, exited: 1}, answer.TradeOff,
 		},
 		"few rebalances, more downtime": {evicting, Impact{Downtime: 2 * hour, Rebalances: 2, HealthyEvictions: 1}, answer.TradeOff},

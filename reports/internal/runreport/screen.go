@@ -101,7 +101,11 @@ func writeFooter(p *textfmt.Page, r *runner.Report) {
 		notes = append(notes, phrase.Skipped(&r.Summary, r.NotSkipped))
 	}
 	if warnings := r.Summary.Warnings; len(warnings) > 0 { // those of the scenario are on standard error
-		notes = append(notes, "Warning at "+phrase.Instant(warnings[0].At)+": "+textfmt.Clean(warnings[0].Text)+".")
+		text := "Warning at " + phrase.Instant(warnings[0].At) + ": " + textfmt.Clean(warnings[0].Text)
+		if more := len(warnings) - 1; more > 0 {
+			text += " (" + metrics.Plural(more, "more warning") + ")"
+		}
+		notes = append(notes, text+".")
 	}
 	if len(r.Expectations) > 0 {
 		text := "Expectations: " + expectationCounts(r.Expectations)

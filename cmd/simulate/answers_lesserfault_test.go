@@ -1,0 +1,66 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// Five minutes are both the default poll interval and the default scale-down window of Kubernetes.
+func TestTheNewestMembersThatLeaveTogetherAreAScaleDown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 98))
+	for range testenv.Scale(2, 12) {
+		size, added := 2+draw.IntN(4), 2+draw.IntN(6)
+		fleet, scaleUp := fleetOf("librdkafka", size, "0s", false), eventAt("5m", "scale", `who = "app"`, fmt.Sprint("to = ", size+added))
+
+		saveLog(t, underLoad(15), fleet, scaleUp+eventAt("10m5s", "scale", `who = "app"`, fmt.Sprint("to = ", size)))
+		wantNone(t, screenOf(t, "analyze", "server.log"), "which is the default max.poll.interval.ms")
+
+		saveLog(t, underLoad(15), fleet, scaleUp+eventAt("5m5s", "stall", `who = ["app-1", "app-2"]`, `for = "1h"`))
+		wantAll(t, screenOf(t, "analyze", "server.log"), "slow processing")
+		wantNone(t, screenOf(t, "analyze", "server.log"), "The newest members")
+	}
+}
+
+func TestRepeatedRestartsAreListedBesidePollTimeouts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	restarts := eventAt("6m", "restart", `who = "app-1"`, `down = "20s"`, `every = "3m"`, "times = 3")
+	stalls := eventAt("18m", "stall", `who = "app-3"`, `for = "80s"`, `every = "90s"`, "times = 6")
+	saveLog(t, underLoad(35), fleetOf("java", 4, "0s", false)+"\nconfig.max.poll.interval.ms = 60000", restarts+stalls)
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "POLL TIMEOUT", "repeated restart")
+	wantAll(t, screenOf(t, "analyze", "server.log", "--verbose"), "Restart: 3 members left")
+}
+
+// The member kept its session after the coordinator moved, so its expiry a minute later does not measure that timeout.
+func TestATimeoutThatRestsOnAnAssumedFaultIsNotInferred(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	pauses := eventAt("5m", "pause", `who = "app-3"`, `for = "14s"`, `every = "4m"`, "times = 7")
+	crash := eventAt("20m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "3m"`)
+	saveLog(t, "brokers.count = 3\n"+underLoad(35), fleetOf("kafka-python-2.0", 4, "0s", false), pauses+crash)
+
+	assumed, inferred, _ := strings.Cut(screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "Inferred:")
+
+	wantAll(t, assumed, "session.timeout.ms=")
+	wantNone(t, inferred, "session.timeout.ms=")
+}
+
+// The brokers refuse the canaries, so the group stays classic. A restart does not find a pod in CrashLoopBackOff.
+func TestTheRollbackOfARefusedMigration(t *testing.T) {
+	t.Chdir(t.TempDir())
+	change := func(at, protocol string) string {
+		return eventAt(at, "restart", `who = ["app-1", "app-2"]`, `down = "5s"`, `config.group.protocol = "`+protocol+`"`)
+	}
+	saveApp(t, "broker.group.consumer.migration.policy = \"disabled\"\n"+underLoad(20),
+		fleetOf("java", 4, "8s", false)+"\npod.kind = \"statefulset\"", change("5m", "consumer")+change("15m", "classic"))
+
+	linted := flatOutput("lint", "app.toml")
+	wantAll(t, linted, "cannot join the running classic group")
+	wantNone(t, linted, "cannot join the running consumer group")
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "(2 more warnings)")
+}
