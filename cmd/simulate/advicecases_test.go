@@ -104,7 +104,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{"a broker log cannot show lag", `per-record = "200ms"`, "", "analyze", `^NO PROBLEM FOUND.*whether its consumers keep up`},
 		{"a longer session needs a longer probe", probed, longPause, "run", `failureThreshold too.*session.timeout.ms=1m30s.*liveness.failures=9`},
-		{"a longer session needs a longer probe, in lint", probed, longPause, "lint", `also needs a failureThreshold of 9 app.toml:1:1: note`},
+		{"a longer session needs a longer probe, in lint", probed, longPause, "lint", `also needs a failureThreshold of 9, which prolongs each hang app.toml:1:1: note`},
 		{"a longer session needs a longer probe, in tune", probed, longPause, "tune", `=90000.*failureThreshold: 9.*21s \(probe\) 1m21s \(probe\)`},
 		{"a probe that ends short pauses, in tune", "pod.liveness = {}", strings.Replace(longPause, "50s", "33s", 1), "tune", `failureThreshold: 6`},
 		{"an early probe ranks by its harm", kip848 + slowBoot, lateRollout, "run", `^DOWNTIME.*during boot.*Fix [^.]*add a readiness probe`},

@@ -103,7 +103,7 @@ func TestARollbackToTheClassicProtocolDoesNotClearTheTimeBefore(t *testing.T) {
 
 	screen := screenOf(t, "analyze", "server.log")
 
-	wantAll(t, screen, "cannot show a slow rebalance", "moved to the consumer protocol and back")
+	wantAll(t, screen, "cannot show a slow rebalance", "returned from the consumer protocol")
 	wantNone(t, screen, "NO PROBLEM", "in total")
 }
 

@@ -13,7 +13,8 @@ func TestAnOptionAlsoChangesTheRolloutThatOverridesIt(t *testing.T) {
 	fleet := fleetOf("java", 4, "10s", false) + "\nper-record = \"400ms\"\nconfig = { max.poll.records = 20, max.poll.interval.ms = 60000 }"
 	saveLog(t, strings.Replace(loadedTopic, "80/s", "8/s", 1), fleet,
 		eventAt("3m", "rolling-restart", `who = "app"`, "batch = 4", `down = "2m"`, "config.max.poll.records = 500"))
-	wantAll(t, screenOf(t, "run", "app.toml"), "had changed max.poll.records from 20 to 500", "Try A", "event.1.config.max.poll.records=")
+	wantAll(t, screenOf(t, "run", "app.toml"), "had changed max.poll.records from 20 to 500", "undo the event's change.", "event.1.config.max.poll.records=20")
+	wantAll(t, screenOf(t, "run", "app.toml", "--format", "json"), `"fleet.app.config.max.poll.records=50", "event.1.config.max.poll.records=50"`)
 	testenv.Long(t)
 	screen := flatOutput("tune", "app.toml", "-q")
 	wantAll(t, screen, "an event overrides max.poll.records")

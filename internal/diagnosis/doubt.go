@@ -252,16 +252,21 @@ func (d *diagnoser) severalStayedAway(f *incident.Fault) bool {
 func (d *diagnoser) unknownState() findings {
 	// A new coordinator loads the group as it is by then, which says nothing about the rebalances before.
 	knownOnlyByLoad := d.Consumer && d.moved != nil && d.planned != d.moved && d.TimeIn[incident.Unknown] > 0 && d.TimeIn[incident.Reconciling] == 0
-	rolledBack := !d.Consumer && d.EpochCount > 0 && d.TimeIn[incident.Unknown] > 0 && d.TimeIn[incident.Reconciling] == 0
+	unknownUntilRollback := d.rolledBack() && d.TimeIn[incident.Unknown] > 0 && d.TimeIn[incident.Reconciling] == 0
 	switch {
-	case d.State != incident.Unknown && d.State != incident.Elsewhere && !knownOnlyByLoad && !rolledBack, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
+	case d.State != incident.Unknown && d.State != incident.Elsewhere && !knownOnlyByLoad && !unknownUntilRollback, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
 		return nil
-	case d.Consumer, rolledBack:
+	case d.Consumer, unknownUntilRollback:
 		e := *cmp.Or(d.planned, &finding.Explanation{})
 		e.Cause = strings.Replace(e.Cause, needsNoFix, "If it was planned and the group's lag did not grow, it needs no fix.", 1)
 		return found(finding.Inconclusive, "had no eviction, but this log cannot show a slow rebalance", e)
 	}
 	return found(finding.Inconclusive, "shows no problem, but its final state is unknown", *cmp.Or(d.moved, &finding.Explanation{}))
+}
+
+// rolledBack reports whether the group used the consumer protocol, and has returned to the classic one.
+func (d *diagnoser) rolledBack() bool {
+	return len(d.Epochs) > 0 && len(d.Rebalances) > 0 && d.Rebalances[len(d.Rebalances)-1].At > d.Epochs[len(d.Epochs)-1].At
 }
 
 func (d *diagnoser) unexplainedRebalances() findings {

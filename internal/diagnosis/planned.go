@@ -93,8 +93,8 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	}
 	e.Cause = "This looks like " + e.Cause + "."
 	migrated := d.cause(incident.Migration) != nil
-	if migrated && !d.Consumer && d.EpochCount > 0 {
-		e.Cause += " The group moved to the consumer protocol and back."
+	if migrated && d.rolledBack() {
+		e.Cause += " The group returned from the consumer protocol to the classic one."
 	} else if migrated {
 		e.Cause += " The log also shows a migration of the rebalance protocol."
 	}
