@@ -9,7 +9,6 @@ import (
 	"io"
 	"strings"
 	"time"
-	_ "time/tzdata" // a browser has no zone files
 
 	"simulate/clientconfig"
 	"simulate/incident"
@@ -45,7 +44,7 @@ func (q *request) openLogs() (*logs.Reader, *time.Location, error) {
 	}
 	o := logs.Options{FS: files, DateOrder: order, Ahead: q.ahead}
 	if q.Zone != "" {
-		if o.Location, err = time.LoadLocation(q.Zone); err != nil {
+		if o.Location, err = loadZone(q.Zone); err != nil {
 			return nil, nil, fmt.Errorf("unknown time zone %s; use a name such as UTC or Europe/Berlin", scenario.Brief(q.Zone))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -335,6 +336,19 @@ func TestPlaygroundDiagnose(t *testing.T) {
 	if !strings.Contains(shared, "[[fleet]]") || strings.Contains(shared, ".log") || strings.Contains(shared, "has failed") {
 		t.Errorf("the link contains:\n%s", shared)
 	}
+}
+
+func TestPlaygroundTimeZones(t *testing.T) {
+	p := openPlayground(t, "")
+	local := string(must(os.ReadFile("../../docs/examples/checkout-broker.log")))
+	p.click("#show-diagnose")
+	p.set("#logs", regexp.MustCompile(`\[(\S+) (\S+),(\d+)\]`).ReplaceAllString(local, "[${1}T$2.${3}Z]"))
+	for zone, evicted := range map[string]string{"UTC": "09:10:46", "Asia/Kathmandu": "14:55:46", "America/St_Johns": "05:40:46"} {
+		p.set("#zone", zone)
+		p.shows("#analysis", "checkout lost 1 member ("+evicted+")")
+	}
+	p.set("#zone", "Mars/Olympus")
+	p.shows("body", "unknown time zone")
 }
 
 func TestPlaygroundMarkup(t *testing.T) {

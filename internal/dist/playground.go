@@ -70,10 +70,10 @@ func playground(r release, dir string) (files, error) {
 }
 
 // sizeFlags limit inlining and stack buffers for slices to the simulation's inner loop. Elsewhere they mainly add to the
-// download, as do inlined defers, long names of generic types and the checks for misused iterators. The build tag leaves out
-// code that a browser cannot use.
+// download, as do the checks for misused iterators, which every other build keeps. The build tag leaves out code that a browser
+// cannot use.
 func sizeFlags() []string {
-	flags := []string{"-tags=playground", "-gcflags=all=-l -d=variablemakethreshold=0,rangefunccheck=0,noopendefer=1,maxshapelen=120"}
+	flags := []string{"-tags=playground", "-gcflags=all=-l -d=variablemakethreshold=0,rangefunccheck=0"}
 	for _, pattern := range []string{
 		"runtime", "internal/runtime/...", "internal/abi", "internal/goarch", "internal/bytealg", "internal/byteorder",
 		"math", "math/bits", "cmp", "sync/atomic", "unicode/utf8",
