@@ -47,7 +47,7 @@ func (s *Search) cure(ctx context.Context, c *candidate, a *safety.Assessment) *
 // withoutRefusals makes static members dynamic if that ends the fatal errors of a check. Its evictions may have no cure.
 func (s *Search) withoutRefusals(ctx context.Context, c *candidate, i int) *candidate {
 	refused := s.knobs.static >= 0 && slices.ContainsFunc(s.fleets(c.cell.Loaded.Scenario), isRefusedAfterCrash)
-	if !refused || !s.hasFatalErrors(ctx, c, i) {
+	if !refused || remedy.Rollback(c.cell.Loaded.Scenario, s.group()) != nil || !s.hasFatalErrors(ctx, c, i) {
 		return c
 	}
 	next := s.step(c, s.knobs.static, "false").to

@@ -196,7 +196,7 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet, x *remedy.E
 		add(k.assignor, remedy.Cooperative)
 	}
 	add(k.leave, "true")
-	if !s.keepsStatic(of, f) {
+	if !s.keepsStatic(of, f) && remedy.Rollback(of, s.group()) == nil { // its gain could be from the abandoned protocol
 		add(k.static, strconv.FormatBool(!f.Static))
 	}
 	return all

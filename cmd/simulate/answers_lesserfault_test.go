@@ -64,3 +64,20 @@ func TestTheRollbackOfARefusedMigration(t *testing.T) {
 	wantNone(t, linted, "cannot join the running consumer group")
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "(2 more warnings)")
 }
+
+// A cooperative Java consumer sends no heartbeats in a back-off that begins during a rebalance.
+func TestTuneKeepsTheAssignorWhileABackOffOutlastsTheSession(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("spring", 4, "20s", false) + `
+per-record = "8ms"
+pod.kind = "deployment"
+config = { max.poll.interval.ms = 60000, back-off = "90s", max-retries = 3 }`
+	saveApp(t, underLoad(40), fleet, eventAt("5m", "fail-records", `who = "app"`, `for = "4m"`)+
+		eventAt("20m", "crash-loop", `who = "app-2"`, `up = "70s"`, `down = "20s"`, `until = "32m"`))
+
+	screen := flatOutput("tune", "app.toml")
+
+	wantAll(t, screen, "FIX THE CAUSE", "back-off")
+	wantNone(t, screen, "CooperativeStickyAssignor")
+}

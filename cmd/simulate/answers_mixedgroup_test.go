@@ -126,3 +126,25 @@ start.at = "5m"`, "")
 	wantAll(t, screen, "CONSUMERS FAIL", "Longest batch survived unknown")
 	wantNone(t, screen, "evicts its member")
 }
+
+// Static members recover sooner from a crash under the classic protocol, to which the group has returned.
+func TestNoCommandTunesAnAbandonedProtocol(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	rollout := func(at, protocol string) string {
+		return eventAt(at, "rollout", `who = "app"`, `kind = "statefulset"`, `config.group.protocol = "`+protocol+`"`)
+	}
+	fleet := fleetOf("java", 6, "8s", true) + "\npod.kind = \"statefulset\""
+	incident := rollout("4m", "consumer") + eventAt("12m", "kill", `who = "app-3"`, `cause = "out-of-memory"`)
+	saveApp(t, underLoad(25), fleet, incident)
+	wantAll(t, screenOf(t, "run", "app.toml"), "Remove group.instance.id")
+
+	saveLog(t, underLoad(25), fleet, incident+rollout("18m", "classic"))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "before the rollback to the classic protocol")
+	for _, command := range [][]string{{"run", "app.toml"}, {"tune", "app.toml"}, {"reproduce", "server.log", "-o", "incident.toml"}} {
+		screen := flatOutput(command...)
+		wantAll(t, screen, "UNRELEASED_INSTANCE_ID")
+		wantNone(t, screen, "Remove group.instance.id", "group session timeout")
+	}
+}

@@ -65,7 +65,8 @@ per-record = "50ms"
 pod.kind = "deployment"
 config = { auto.offset.reset = "earliest", enable.auto.commit = false }`, pollRelease("4m", "20000")+pollRelease("15m", "300000"))
 
-	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "The rollout at 4m00s had changed", "max.poll.interval.ms back to 5m")
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "The rollout at 4m00s had changed", "until the rollback at 15m00s",
+		"max.poll.interval.ms back to 5m")
 	wantAll(t, screenOf(t, "analyze", "server.log"), "POLL TIMEOUT: app lost a member that stopped polling")
 }
 

@@ -38,8 +38,12 @@ func IsServiceOutage(cause string, stall time.Duration) bool {
 	return cause == Dependency && stall >= HangingPause
 }
 
-// forCause puts the fix for the stated cause first, and drops those that it makes pointless.
+// dependOnProtocol are the fixes whose gain under one rebalance protocol says nothing about the other.
+var dependOnProtocol = []FixID{Static, Dynamic, LowerSession, RaiseSession, MoreHeartbeats}
+
+// forCause puts the fix for the stated cause first, and drops those that it or a rollback makes pointless.
 func (c Case) forCause(ids []FixID) []FixID {
+	ids = slices.DeleteFunc(ids, func(id FixID) bool { return c.RolledBack && slices.Contains(dependOnProtocol, id) })
 	cause, stated := Causes[c.Cause]
 	if !stated {
 		return ids

@@ -24,6 +24,7 @@ type Case struct {
 	StaysOnClose     bool // the client sends no LeaveGroup when it closes
 	Stateful         bool // restoring a task elsewhere takes longer than waiting for its restart
 	Refused          bool // a restarted process failed because its old member still had the instance ID
+	RolledBack       bool // the fault occurred under the consumer protocol, which the group has left since
 	ConsumerProtocol bool // so the instance ID of a crashed member stays in use until its session expires
 	GivesUpID        bool // the client drops its member ID when it cannot reconnect, so no longer session helps
 	ShortSession     bool // the session timeout is too short to lower

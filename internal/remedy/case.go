@@ -233,6 +233,8 @@ func (x Subject) Case() answer.Case {
 		c.BriefWait = fault.Kind == answer.Stall && c.Cause == answer.Dependency && !answer.IsServiceOutage(c.Cause, fault.Longest())
 		c.SlowDetection = fault.Kind == answer.Crash && f.Plan.Config.SessionTimeout > 2*answer.DefaultSession
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
+		rollback := Rollback(x.Scenario, x.Group.Name)
+		c.RolledBack = c.ConsumerProtocol && rollback != nil && rollback.At > worst.At.SinceStart()
 		c.HoldsPlace = c.SlowDetection && f.Static && !c.SessionExpired && worst.Away() > 2*answer.DefaultSession
 		onlyProcess := len(x.Group.Joins) <= f.Plan.Consumers()
 		c.Alone = fault.Kind == answer.Crash && onlyProcess && c.SessionExpired && x.Group.TimeIn[wire.Empty] >= harm.Noticeable

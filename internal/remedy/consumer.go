@@ -76,6 +76,24 @@ func Migration(s *scenario.Scenario, f *scenario.Fleet) int {
 	})
 }
 
+// Rollback returns the event that returns a group from the consumer protocol to the classic one, if no other change follows.
+// Otherwise it returns nil.
+func Rollback(s *scenario.Scenario, group string) (last *scenario.Event) {
+	migrated := false
+	for _, f := range Fleets(s, group) {
+		migrated = migrated || f.Plan.Config.ConsumerProtocol || Migration(s, f) >= 0
+		for i := range s.Events {
+			if e := &s.Events[i]; e.Plan != nil && Affects(e, f) && (last == nil || e.At >= last.At) {
+				last = e
+			}
+		}
+	}
+	if !migrated || last == nil || last.Plan.Config.ConsumerProtocol {
+		return nil
+	}
+	return last
+}
+
 // Migrated returns a classic fleet with the settings of that event, or nil.
 func Migrated(s *scenario.Scenario, f *scenario.Fleet) *scenario.Fleet {
 	i := Migration(s, f)

@@ -41,6 +41,18 @@ type Reconfiguration struct {
 	Tightens      bool // it makes an eviction more likely
 }
 
+// Restored returns the later event that gives the fleet its own value again, or nil.
+func (r Reconfiguration) Restored(s *scenario.Scenario, f *scenario.Fleet) *scenario.Event {
+	changes := Reconfigurations(s, f)
+	for _, i := range s.EventOrder() {
+		keeps := func(o Reconfiguration) bool { return o.Event == i && o.Key == r.Key }
+		if e := &s.Events[i]; e.At > s.Events[r.Event].At && e.Plan != nil && Affects(e, f) && !slices.ContainsFunc(changes, keeps) {
+			return e
+		}
+	}
+	return nil
+}
+
 // LimitsSession reports whether a setting decides when a session expires.
 func LimitsSession(key string) bool { return key == SessionKey || key == HeartbeatKey }
 

@@ -267,6 +267,13 @@ func CanExpireInBatch(s *scenario.Scenario, f *scenario.Fleet) bool {
 	return Profile(f).OnJava() && !c.ConsumerProtocol && FullBatch(s, f)+c.HeartbeatInterval >= c.SessionTimeout
 }
 
+// CanExpireInBackOff is CanExpireInBatch for the back-off of Spring's error handler, if the scenario has failing records.
+func CanExpireInBackOff(s *scenario.Scenario, f *scenario.Fleet) bool {
+	c := &f.Plan.Config
+	fails := slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Do == scenario.FailRecords && Affects(&e, f) })
+	return fails && !c.ConsumerProtocol && c.Spring.BackOffBefore(c.Spring.MaxRetries)+c.HeartbeatInterval >= c.SessionTimeout
+}
+
 // ExpiredInBatch reports whether that happened to a member of the fleet in a run of its group.
 func ExpiredInBatch(s *scenario.Scenario, f *scenario.Fleet, g *metrics.Group) bool {
 	return g != nil && CanExpireInBatch(s, f) && slices.ContainsFunc(g.Evictions, func(e metrics.Eviction) bool {

@@ -32,14 +32,15 @@ func Objection(before, after *scenario.Scenario) string {
 		}
 		// A cooperative member gets records during a join, so for it each shorter session exposes more batches.
 		cooperative := assignors.Cooperative(will.Assignors)
+		newlyCooperative := cooperative && !assignors.Cooperative(was.Assignors)
 		moreExposed := shorter && (cooperative || !remedy.CanExpireInBatch(before, &before.Fleets[i])) ||
-			cooperative && !assignors.Cooperative(was.Assignors) && remedy.FullBatch(after, f) > remedy.LongestCallback(f)
+			newlyCooperative && remedy.FullBatch(after, f) > remedy.LongestCallback(f)
 		switch {
 		case eventHubs && will.SessionTimeout != was.SessionTimeout && will.SessionTimeout < eventHubsSession:
 			return "Event Hubs advises a session timeout of at least " + metrics.Brief(eventHubsSession)
 		case eventHubs && will.HeartbeatInterval != was.HeartbeatInterval && will.HeartbeatInterval != eventHubsHeartbeat:
 			return "Event Hubs advises a heartbeat interval of " + metrics.Brief(eventHubsHeartbeat)
-		case remedy.CanExpireInBatch(after, f) && moreExposed:
+		case remedy.CanExpireInBatch(after, f) && moreExposed, newlyCooperative && remedy.CanExpireInBackOff(after, f):
 			return "the time between polls would outlast the session timeout, and a Java consumer sends no heartbeats in a batch that begins during a join"
 		case will.MaxPollRecords != was.MaxPollRecords && remedy.Load(after, f) >= 1 && remedy.Load(before, &before.Fleets[i]) < 1:
 			return "with batches that small, the fixed time of each poll would overload the consumers"

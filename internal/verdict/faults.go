@@ -86,6 +86,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if c.GivesUpID {
 		f.Cause = append(f.Cause, "kafka-go gives up its member ID when it cannot reconnect.")
 	}
+	if c.RolledBack {
+		f.Cause = append(f.Cause, "That was before the rollback to the classic protocol.")
+	}
 	if c.InCallbacks {
 		f.Cause = append(f.Cause, "Most of the downtime passed in rebalance callbacks.")
 	}
@@ -143,7 +146,11 @@ func (g *group) reconfigured(fault *harm.Fault) (text string, undo []answer.Fix)
 		if r.Event == previous {
 			who = "It had also"
 		}
-		sentences, previous = append(sentences, fmt.Sprintf("%s changed %s from %s to %s.", who, r.Key, r.From, r.To)), r.Event
+		sentence := fmt.Sprintf("%s changed %s from %s to %s", who, r.Key, r.From, r.To)
+		if rollback := r.Restored(g.report.Input, x.Fleet()); rollback != nil && r.Event != previous {
+			sentence += ", until the rollback at " + textfmt.Duration(rollback.At)
+		}
+		sentences, previous = append(sentences, sentence+"."), r.Event
 	}
 	var reverts []string
 	for _, r := range x.Tightened() {
