@@ -117,7 +117,7 @@ func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
 			retired = append(retired, f)
 		}
 	}
-	if len(retired) < 2 || newInstances(joined, retired[len(retired)-1], longestStay) < len(retired) {
+	if len(retired) < 2 || replacementsOf(retired, joined, longestStay) < len(retired) {
 		noteKept(all, joined)
 		return all
 	}
@@ -138,6 +138,13 @@ func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
 		}
 	}
 	return slices.DeleteFunc(all, func(f Fault) bool { return f.Symptom == SymptomLateJoin && waits[f.At] })
+}
+
+// replacementsOf counts the new instance IDs from shortly before the first of some faults until the last. Those can span a
+// deployment and its rollback.
+func replacementsOf(retired []*Fault, joined map[string]logs.Instant, before time.Duration) int {
+	first, last := retired[0], retired[len(retired)-1]
+	return newInstances(joined, &Fault{Client: first.Client, At: last.At}, before+elapsed(first.At, last.At))
 }
 
 // ranOut reports whether a timeout seems to have ended a join phase without removing the missing member. Only a static

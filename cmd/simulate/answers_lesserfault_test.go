@@ -81,3 +81,42 @@ config = { max.poll.interval.ms = 60000, back-off = "90s", max-retries = 3 }`
 	wantAll(t, screen, "FIX THE CAUSE", "back-off")
 	wantNone(t, screen, "CooperativeStickyAssignor")
 }
+
+func TestEachRolloutOfRenamedMembersHasThatCause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const pods = "\npod.kind = \"deployment\"\nconfig.session.timeout.ms = 300000"
+	for rollouts := range testenv.Scale(2, 4) {
+		rollout := eventAt("10m", "rollout", `who = "app"`, `kind = "deployment"`, `every = "12m"`, fmt.Sprint("times = ", rollouts+1))
+		saveLog(t, underLoad(65), fleetOf("librdkafka", 6, "5s", true)+pods, rollout)
+
+		screen := screenOf(t, "analyze", "server.log")
+
+		wantAll(t, screen, "Use a StatefulSet")
+		wantNone(t, screen, "Speed up the assignor")
+	}
+}
+
+func TestTheStatedCauseComesBeforeStandbyReplicas(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(30), fleetOf("streams", 3, "15s", false)+"\nconfig = { restore-time = \"90s\", persistent-state = false }",
+		eventAt("10m", "kill", `who = "app-2"`, `every = "4m"`, "times = 3", `cause = "out-of-memory"`)+"[fleet.pod]\nkind = \"statefulset\"")
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Fix Find what fills the memory")
+}
+
+// With the higher minimum, the scenario has no rebalance at all. Its next deployment would start the scaling again.
+func TestAHigherMinimumIsNoCureForSlowCallbacks(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"25m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"150/s\" }]", fleetOf("kafka-python", 4, "6s", false)+`
+per-record = "20ms"
+on-assign = "12s"
+pod.kind = "deployment"
+config.max.poll.records = 100
+autoscaler = { min = 2, max = 16, lag = 200, stabilization = "30s" }`, "")
+
+	if fix := triedFix(t); fix != "shorten-callback" {
+		t.Errorf("the option to try is %q", fix)
+	}
+	wantAll(t, screenOf(t, "run", "app.toml"), "enough lag to start the scaling again")
+}

@@ -253,8 +253,9 @@ func (d *diagnoser) unknownState() findings {
 	// A new coordinator loads the group as it is by then, which says nothing about the rebalances before.
 	knownOnlyByLoad := d.Consumer && d.moved != nil && d.planned != d.moved && d.TimeIn[incident.Unknown] > 0 && d.TimeIn[incident.Reconciling] == 0
 	unknownUntilRollback := d.rolledBack() && d.TimeIn[incident.Unknown] > 0 && d.TimeIn[incident.Reconciling] == 0
+	known := d.State != incident.Unknown && d.State != incident.Elsewhere && !knownOnlyByLoad && !unknownUntilRollback
 	switch {
-	case d.State != incident.Unknown && d.State != incident.Elsewhere && !knownOnlyByLoad && !unknownUntilRollback, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
+	case known, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
 		return nil
 	case d.Consumer, unknownUntilRollback:
 		e := *cmp.Or(d.planned, &finding.Explanation{})

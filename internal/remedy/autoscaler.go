@@ -8,6 +8,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/sim/assignors"
 	"simulate/sim/scenario"
 )
 
@@ -90,7 +91,15 @@ func (z *sizer) raiseMinimum() Proposal {
 	if a := z.fleet.Autoscaler; a != nil && replicas == a.Max {
 		cost = "That is the maximum, so it turns autoscaling off."
 	}
-	return autoscalerKey("min", strconv.Itoa(replicas), cost, isAutoscaled)
+	p := autoscalerKey("min", strconv.Itoa(replicas), cost, isAutoscaled)
+	// A scenario without a deployment has no rebalance left that would show this.
+	perSecond, _ := Traffic(z.Subject.Scenario, z.Subject.Group.Name)
+	stopsAll := !z.fleet.Plan.Config.ConsumerProtocol && !assignors.Cooperative(z.fleet.Plan.Config.Assignors)
+	a, lag := z.fleet.Autoscaler, perSecond*CallbackTime(z.fleet).Seconds()
+	if FollowsLag(z.fleet) && stopsAll && replicas < a.Max && lag > float64(2*a.Lag*replicas) { // it would double the replicas
+		p.Undecided = "The callbacks of one rebalance build enough lag to start the scaling again, as in any deployment."
+	}
+	return p
 }
 
 func (z *sizer) stabilize() Proposal {

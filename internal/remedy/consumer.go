@@ -76,22 +76,22 @@ func Migration(s *scenario.Scenario, f *scenario.Fleet) int {
 	})
 }
 
-// Rollback returns the event that returns a group from the consumer protocol to the classic one, if no other change follows.
-// Otherwise it returns nil.
-func Rollback(s *scenario.Scenario, group string) (last *scenario.Event) {
-	migrated := false
+// Rollback returns the event that returns a fleet of a group from the consumer protocol to the classic one, if no other change of
+// that fleet follows. Otherwise it returns nil.
+func Rollback(s *scenario.Scenario, group string) *scenario.Event {
 	for _, f := range Fleets(s, group) {
-		migrated = migrated || f.Plan.Config.ConsumerProtocol || Migration(s, f) >= 0
+		var last *scenario.Event
 		for i := range s.Events {
 			if e := &s.Events[i]; e.Plan != nil && Affects(e, f) && (last == nil || e.At >= last.At) {
 				last = e
 			}
 		}
+		migrated := f.Plan.Config.ConsumerProtocol || Migration(s, f) >= 0
+		if migrated && last != nil && !last.Plan.Config.ConsumerProtocol {
+			return last
+		}
 	}
-	if !migrated || last == nil || last.Plan.Config.ConsumerProtocol {
-		return nil
-	}
-	return last
+	return nil
 }
 
 // Migrated returns a classic fleet with the settings of that event, or nil.

@@ -45,8 +45,12 @@ type Reconfiguration struct {
 func (r Reconfiguration) Restored(s *scenario.Scenario, f *scenario.Fleet) *scenario.Event {
 	changes := Reconfigurations(s, f)
 	for _, i := range s.EventOrder() {
-		keeps := func(o Reconfiguration) bool { return o.Event == i && o.Key == r.Key }
-		if e := &s.Events[i]; e.At > s.Events[r.Event].At && e.Plan != nil && Affects(e, f) && !slices.ContainsFunc(changes, keeps) {
+		e := &s.Events[i]
+		if e.At <= s.Events[r.Event].At || e.Plan == nil || !Affects(e, f) {
+			continue
+		}
+		sameClient := e.Plan.Client == f.Plan.Client && e.Plan.Config.ConsumerProtocol == f.Plan.Config.ConsumerProtocol
+		if sameClient && !slices.ContainsFunc(changes, func(o Reconfiguration) bool { return o.Event == i && o.Key == r.Key }) {
 			return e
 		}
 	}

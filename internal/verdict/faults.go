@@ -106,7 +106,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
 	f.Fixes = append(undo, f.Fixes...)
-	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || len(fault.Removals) > 0 && c.Renamed
+	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || c.Cause != "" || len(fault.Removals) > 0 && c.Renamed
 	if slices.Contains(own, answer.Standbys) && (removable || f.Advises(answer.RemoveMember)) {
 		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // a faster restore only softens a fault that can be removed
 	} else {
