@@ -120,3 +120,18 @@ autoscaler = { min = 2, max = 16, lag = 200, stabilization = "30s" }`, "")
 	}
 	wantAll(t, screenOf(t, "run", "app.toml"), "enough lag to start the scaling again")
 }
+
+// A log does not show whether a Streams process closed or was killed, and a killed one cannot leave its group.
+func TestDynamicMembershipIsNoCureForACrashLoop(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("streams", 4, "25s", true) + `
+config = { num.stream.threads = 2, session.timeout.ms = 120000, restore-time = "60s", persistent-state = false }
+pod.kind = "statefulset"`
+	saveLog(t, underLoad(50), fleet, eventAt("10m", "kill", `who = "app-3"`, `every = "4m"`, "times = 7"))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "dynamic, unless killed", "(not if killed)")
+	assumed := screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--assume", "restart")
+	wantAll(t, assumed, "not after an OOM kill")
+	wantNone(t, assumed, "Try A")
+}

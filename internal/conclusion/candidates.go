@@ -91,6 +91,13 @@ func cannotActOn(r *reproduce.Reproduction, f reproduce.Fix, fault incident.Faul
 	return false
 }
 
+// needsClose reports whether a fix gains only if a process that exits sends a LeaveGroup. Under the consumer protocol, dynamic
+// membership also ends the refusals after a crash.
+func needsClose(r *reproduce.Reproduction, f reproduce.Fix) bool {
+	id := answer.FixID(f.ID)
+	return id == answer.CloseOnExit || id == answer.LeaveOnClose || id == answer.Dynamic && r.Protocol == reproduce.Classic
+}
+
 // caveat says why a fix that gains under one hypothesis does not cure its fault, or returns "".
 func caveat(current, fixed reproduce.Outcome) string {
 	switch {
@@ -114,7 +121,7 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 		return "can evict a busy consumer"
 	case f.ID == string(answer.LowerSession) && (outlastsSessions(r) || staticRestart): // static members often have state
 		return "if partitions have no state"
-	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && mayBeCrashLoop(r):
+	case fault == incident.FaultRestart && needsClose(r, f) && mayBeCrashLoop(r):
 		return "not if killed"
 	case (f.ID == string(answer.LeaveOnClose) || f.ID == string(answer.Dynamic)) && assumesStateless(r):
 		return "if tasks have no state"

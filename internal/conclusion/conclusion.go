@@ -97,7 +97,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
 	inLoop := firstDetail(r) == faultdetail.Loop
 	mayNotClose := inLoop || firstDetail(r) == faultdetail.SharedKill || len(r.Hypotheses) > 1 && !firstCauseDecided(r)
-	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && mayNotClose || r.Fixes[0].ID == string(answer.LeaveOnClose) && inLoop
+	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && mayNotClose || needsClose(r, r.Fixes[0]) && inLoop
 	refusedInLoop := inLoop && headlineFault(r) == incident.FaultRestart && r.Protocol == reproduce.Consumer
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
 	// A second process with the instance ID fits any fencing, so that run is no evidence against the likelier cause.

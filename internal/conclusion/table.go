@@ -82,6 +82,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if len(r.Current) > 1 || n != a.Try && mayBeCrashLoop(r) {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}
+		if f.ID == string(answer.Dynamic) && needsClose(r, f) && firstDetail(r) == faultdetail.Loop {
+			row.Title = "dynamic, unless killed"
+		}
 		hasRoom := len(r.Current) == 1 && !strings.Contains(f.Title, ",")
 		if f.ID == string(answer.Static) && !advised && f.Effect == reproduce.Helps && hasRoom { // an advised fix has a note about that
 			row.Title = f.Title + ", if IDs stay"
