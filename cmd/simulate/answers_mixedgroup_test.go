@@ -148,3 +148,16 @@ func TestNoCommandTunesAnAbandonedProtocol(t *testing.T) {
 		wantNone(t, screen, "Remove group.instance.id", "group session timeout")
 	}
 }
+
+// The pauses are as long before the migration, but the classic members have a longer session timeout.
+func TestEvictionsThatBeginWithAMigrationNameIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const hint = "after the move to the consumer protocol"
+	events := eventAt("3m", "pause", `who = "app-2"`, `for = "60s"`, `every = "7m"`, "times = 4") + migrationAt("12m", 5, 20)
+
+	saveLog(t, underLoad(30), fleetOf("java", 4, "0s", false)+"\nconfig.session.timeout.ms = 120000", events)
+	wantAll(t, screenOf(t, "analyze", "server.log"), "EVICTION", hint)
+
+	saveLog(t, underLoad(30), fleetOf("java", 4, "0s", false), events)
+	wantNone(t, screenOf(t, "analyze", "server.log"), hint)
+}

@@ -37,10 +37,23 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	} else if burst := d.cause(incident.BrokerPause); burst != nil && d.inBurst(f) {
 		e.Cause += " " + burst.Text + "."
 	}
+	if d.expiredSinceMigration(f) {
+		e.Cause = strings.Replace(e.Cause, ". ", ". "+sinceMigration+" ", 1)
+	}
 	if e.Rank > 0 {
 		e.Cause = strings.TrimSpace(e.Cause + " " + UnlikeReturn(d.faults[e.Rank-1], f))
 	}
 	return e
+}
+
+const sinceMigration = "That was after the move to the consumer protocol, which replaces session.timeout.ms with the group's timeout."
+
+// expiredSinceMigration reports whether a member that may have survived expired after the group's migration, and no classic one did.
+func (d *diagnoser) expiredSinceMigration(f *incident.Fault) bool {
+	mayHaveSurvived := f.Symptom == incident.SymptomExpired && f.UsesConsumerProtocol() && transient(f.Kinds[0])
+	wasClassic := len(d.Rebalances) > 0 && len(d.Epochs) > 0 && d.Rebalances[0].At < d.Epochs[0].At
+	expiredAsClassic := func(o incident.Fault) bool { return o.Symptom == incident.SymptomExpired && !o.UsesConsumerProtocol() }
+	return mayHaveSurvived && wasClassic && d.cause(incident.Migration) != nil && !slices.ContainsFunc(d.Faults, expiredAsClassic)
 }
 
 // UnlikeReturn names a member that was away for much longer or shorter than that of an undecided expiry, or returns "".
