@@ -33,9 +33,14 @@ type epochs struct {
 
 // consumer takes what a coordinator says of a group of the consumer protocol.
 func (g *group) consumer(e *logs.Event, at logs.Instant) {
-	if e.Kind == logs.Migrated && (e.Text == logs.UpgradeRefused || e.Text == kafka.RollbackRefused) {
+	if e.Kind == logs.Migrated && (e.Text == logs.UpgradeRefused || e.Text == kafka.RollbackRefused || e.Text == kafka.DowngradeRefused) {
 		g.epochs.noteRefusal(e)
 		return
+	}
+	// The only member of the consumer protocol may just have restarted, or the group has been converted since.
+	settled := e.Kind == logs.Migrated || e.Kind == logs.ConsumerJoined && e.Text != wire.ClassicProtocol
+	if refused := g.epochs.refused; settled && refused != nil && refused.Name == kafka.DowngradeRefused {
+		g.epochs.refused = nil
 	}
 	if e.Kind == logs.Migrated {
 		if e.Text != "consumer" {

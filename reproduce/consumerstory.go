@@ -98,7 +98,7 @@ func (c *consumerLog) withImpliedBumps(events []logs.Event) []logs.Event {
 }
 
 func ofConsumerGroup(e *logs.Event) bool {
-	refused := e.Text == logs.UpgradeRefused || e.Text == kafka.RollbackRefused
+	refused := e.Text == logs.UpgradeRefused || e.Text == kafka.RollbackRefused || e.Text == kafka.DowngradeRefused
 	return e.Kind >= logs.ConsumerJoined && e.Kind <= logs.Migrated && !refused || incident.Unreleased(e)
 }
 

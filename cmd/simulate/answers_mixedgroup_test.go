@@ -161,3 +161,22 @@ func TestEvictionsThatBeginWithAMigrationNameIt(t *testing.T) {
 	saveLog(t, underLoad(30), fleetOf("java", 4, "0s", false), events)
 	wantNone(t, screenOf(t, "analyze", "server.log"), hint)
 }
+
+func TestALogShowsThatARollbackIsIncomplete(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const incomplete = "did not return to the classic protocol"
+	head := "broker.group.consumer.migration.policy = \"upgrade\"\n" + underLoad(20)
+	rollback := eventAt("10m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "30s"`, `config.group.protocol = "classic"`)
+	saveLog(t, head, fleetOf("java", 4, "0s", false)+"\nconfig.group.protocol = \"consumer\"", rollback)
+
+	for _, command := range [][]string{{"run", "app.toml"}, {"analyze", "server.log"}, {"reproduce", "server.log", "-o", "incident.toml"}} {
+		screen := flatOutput(command...)
+		wantAll(t, screen, incomplete, "migration.policy=bidirectional")
+		wantNone(t, screen, "needs no fix")
+	}
+
+	// The broker logs the same line when the only canary restarts.
+	canary := eventAt("2m", "restart", `who = "app-1"`, `down = "5s"`, `config.group.protocol = "consumer"`)
+	saveLog(t, head, fleetOf("java", 4, "0s", false), canary+eventAt("8m", "restart", `who = "app-1"`, `down = "5s"`))
+	wantNone(t, screenOf(t, "analyze", "server.log"), incomplete)
+}

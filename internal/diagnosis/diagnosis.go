@@ -141,7 +141,8 @@ func Blocker(g *incident.Group) *finding.Finding {
 		duplicate := f.Name == incident.DuplicateInstance.String() && len(f.Candidates) == 0 && len(incident.GroupFaults(g.Faults)) > 1
 		outsideGroup := f.Verdict == finding.Unreachable || f.Verdict == finding.BrokerError || f.Title == unassignedTasks
 		onlyError := f.Verdict == finding.ClientError && len(g.Faults) == 0
-		if f.Root || duplicate || f.Verdict == finding.CannotJoin || i == 0 && (outsideGroup || onlyError || f.Fatal) {
+		notRolledBack := f.Verdict == finding.Anomaly && f.Name == clientError
+		if f.Root || duplicate || f.Verdict == finding.CannotJoin || i == 0 && (outsideGroup || onlyError || notRolledBack || f.Fatal) {
 			return &f
 		}
 	}

@@ -33,6 +33,10 @@ const (
 // RollbackRefused names the coordinator's refusal of a classic member while group.consumer.migration.policy is disabled.
 const RollbackRefused = "rollback-refused"
 
+// DowngradeRefused says that the migration policy kept a consumer group from becoming a classic one, although only classic
+// members are left.
+const DowngradeRefused = "downgrade-refused"
+
 // Why the coordinator refuses to convert a classic group although the migration policy allows it.
 const (
 	UpgradeCustomAssignor = "upgrade-refused-for-assignor"

@@ -41,7 +41,7 @@ func consumerEvent(e *logs.Event, line string) object {
 		return object{"kind": "ConsumerGroupUpgraded"}
 	case k == logs.Migrated && e.Text == wire.ClassicProtocol:
 		return object{"kind": "ConsumerGroupDowngraded"}
-	case k == logs.Migrated:
+	case k == logs.Migrated && e.Text == logs.UpgradeRefused:
 		return object{"kind": "ConsumerUpgradeRefused"}
 	}
 	return nil

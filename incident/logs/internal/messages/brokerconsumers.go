@@ -44,6 +44,7 @@ func brokerConsumers() []template {
 		says(Migrated, "[GroupId {group}] Converted the consumer group to a classic group", text("classic")),
 		says(Migrated, "Cannot upgrade classic group {group} to consumer group", upgradeRefusal, thrown),
 		says(Migrated, "Cannot join the consumer group {group} with the classic protocol because the group migration is disabled", text(kafka.RollbackRefused)),
+		says(Migrated, "Cannot downgrade consumer group {group} to classic group because the online downgrade is disabled", text(kafka.DowngradeRefused)),
 		says(Migrated, "[GroupId {group}] Converted the empty classic group to a consumer group", text("consumer")),
 	)
 }
