@@ -33,7 +33,7 @@ type epochs struct {
 
 // consumer takes what a coordinator says of a group of the consumer protocol.
 func (g *group) consumer(e *logs.Event, at logs.Instant) {
-	if e.Kind == logs.Migrated && (e.Text == logs.UpgradeRefused || e.Text == kafka.RollbackRefused || e.Text == kafka.DowngradeRefused) {
+	if e.Kind == logs.Migrated && kafka.IsRefusal(e.Text) {
 		g.epochs.noteRefusal(e)
 		return
 	}

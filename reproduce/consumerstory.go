@@ -98,7 +98,7 @@ func (c *consumerLog) withImpliedBumps(events []logs.Event) []logs.Event {
 }
 
 func ofConsumerGroup(e *logs.Event) bool {
-	refused := e.Text == logs.UpgradeRefused || e.Text == kafka.RollbackRefused || e.Text == kafka.DowngradeRefused
+	refused := e.Kind == logs.Migrated && kafka.IsRefusal(e.Text)
 	return e.Kind >= logs.ConsumerJoined && e.Kind <= logs.Migrated && !refused || incident.Unreleased(e)
 }
 

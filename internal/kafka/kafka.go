@@ -37,6 +37,9 @@ const RollbackRefused = "rollback-refused"
 // members are left.
 const DowngradeRefused = "downgrade-refused"
 
+// IsRefusal reports whether the logged outcome of a migration names a refusal, and not the group's new protocol.
+func IsRefusal(outcome string) bool { return outcome != "classic" && outcome != "consumer" }
+
 // Why the coordinator refuses to convert a classic group although the migration policy allows it.
 const (
 	UpgradeCustomAssignor = "upgrade-refused-for-assignor"
