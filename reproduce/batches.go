@@ -157,6 +157,18 @@ func (d *draft) inventsCallback() bool {
 	return d.story.consumer && hasCallback && !slices.ContainsFunc(d.story.faults, mayBeCallback)
 }
 
+// callbacksStandIn reports whether a few slow revoke callbacks only imitate a race in a series of stalls. The rebalance
+// timeout can remove a Java member just before its own poll timeout does, but a stall in a run always ends in the latter.
+func (d *draft) callbacksStandIn() bool {
+	const stallsPerCallback = 3
+	count := map[scenario.Verb]int{}
+	for _, a := range d.acts {
+		count[a.do]++
+	}
+	logged := slices.ContainsFunc(d.story.faults, func(f incident.Fault) bool { return f.Callback || f.Detail == faultdetail.Revoking })
+	return !logged && !d.story.consumer && count[scenario.Stall] > stallsPerCallback*count[scenario.SlowRevoke]
+}
+
 // preferBatches takes the best of some variants with batches, unless the stalls explain the log better.
 func (s *search) preferBatches(variants ...choices) {
 	stalls, c := s.best, s.best.draft.choices

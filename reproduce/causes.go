@@ -73,7 +73,7 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 // causesOfFaults returns a cause for each kind of fault in the logs.
 func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) (all []Cause) {
 	t := s.best
-	slowRevoke := t.draft.has(func(a act) bool { return a.do == scenario.SlowRevoke })
+	slowRevoke := t.draft.has(func(a act) bool { return a.do == scenario.SlowRevoke }) && !t.draft.callbacksStandIn()
 	restartedTogether := func(f incident.Fault) bool { return diagnosis.Hint(g, &f) == diagnosis.RestartedTogether }
 	for _, same := range s.story.ranked {
 		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
@@ -145,6 +145,9 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 			worst.Detail, worst.Evidence = faultdetail.SharedStall, worst.Evidence+" "+diagnosis.SharedStall(g)
 		}
 		worst.Evidence = strings.TrimSpace(worst.Evidence + " " + diagnosis.UnlikeReturn(same, &worst))
+		if len(all) == 0 {
+			worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, diagnosis.SinceDeployment(g, worst.Symptom))
+		}
 		all = append(all, Cause{
 			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,

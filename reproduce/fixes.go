@@ -134,6 +134,9 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		if stallsImitateWaits && slices.Equal(p.Faults, []answer.Fault{answer.SlowBatch}) {
 			continue
 		}
+		if p.ID == answer.ShortenCallback && drafts[0].assumesSlow() && drafts[0].callbacksStandIn() {
+			continue
+		}
 		if p.ID == answer.Cooperative && drafts[0].hidesExits() { // it gains only while those members still consume
 			continue
 		}

@@ -30,8 +30,8 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	}
 	hint := d.hint(f)
 	urgent := hint == ExpiredTogether || hint == RestartedTogether && e.Candidates != nil
-	if first, rest, ok := strings.Cut(e.Cause, ". "); ok && urgent { // a full screen omits the last sentences
-		e.Cause = first + ". " + hint + " " + rest
+	if urgent {
+		e.Cause = AsSecondSentence(e.Cause, hint)
 	} else if hint != "" {
 		e.Cause += " " + hint
 	} else if burst := d.cause(incident.BrokerPause); burst != nil && d.inBurst(f) {

@@ -44,6 +44,7 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	if g.Episodes == nil {
 		all := diagnose(g, o).incidents(true)
 		noteScatteredRestarts(&all[0], g)
+		noteOnset(&all[0], g)
 		return all
 	}
 	var all []finding.Incident
@@ -82,6 +83,7 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 		noteScatteredRestarts(&all[i], g)
 	}
 	stable.Sort(all, byHarm)
+	noteOnset(&all[0], g)
 	if all[0].Routine && !isJob {
 		all = append(newDiagnoser(g, o).incidentsAcrossEpisodes(), all...)
 	}

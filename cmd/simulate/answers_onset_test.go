@@ -1,0 +1,53 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const beganWithDeployment = "after a deployment, so check what it changed"
+
+// pausesFrom returns pauses that evict app-2 every two minutes.
+func pausesFrom(at string) string {
+	return eventAt(at, "pause", `who = "app-2"`, `for = "60s"`, `every = "2m"`, `until = "30m"`)
+}
+
+func TestALogLinksAFaultToTheDeploymentWithWhichItBegan(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 98))
+	for range testenv.Scale(2, 12) {
+		minute, fleet := 8+draw.IntN(4), fleetOf("java", 3+draw.IntN(4), "2s", false)
+		after := func(minutes int) string { return fmt.Sprintf("%dm", minute+minutes) }
+		deployment := eventAt(after(0), "rolling-restart", `who = "app"`, `down = "3s"`, `gap = "5s"`)
+
+		saveLog(t, underLoad(32), fleet, deployment+pausesFrom(after(2)))
+		wantAll(t, screenOf(t, "analyze", "server.log"), beganWithDeployment)
+
+		for _, unrelated := range []string{
+			deployment + pausesFrom(after(-5)),
+			deployment + pausesFrom(after(9)),
+			pausesFrom(after(2)) + eventAt(after(0), "restart", `who = "app-1"`, `down = "3s"`),
+		} {
+			saveLog(t, underLoad(32), fleet, unrelated)
+			wantNone(t, screenOf(t, "analyze", "server.log"), beganWithDeployment)
+		}
+	}
+}
+
+// In such a loop, the rebalance timeout removes some members just before their poll timeout would.
+func TestALoopOfPollTimeoutsIsNoSlowCallback(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("java", 4, "10s", false) + `
+processing = { min = "20s", max = "25s" }
+config.enable.auto.commit = false
+pod.kind = "deployment"`
+	saveLog(t, underLoad(30), fleet, pollRelease("10m", "15000")+pollRelease("22m", "300000"))
+
+	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "REPRODUCED: slow processing in app", beganWithDeployment)
+	wantNone(t, screen, "callback")
+}
