@@ -169,10 +169,12 @@ func TestALogShowsThatARollbackIsIncomplete(t *testing.T) {
 	rollback := eventAt("10m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "30s"`, `config.group.protocol = "classic"`)
 	saveLog(t, head, fleetOf("java", 4, "0s", false)+"\nconfig.group.protocol = \"consumer\"", rollback)
 
-	for _, command := range [][]string{{"run", "app.toml"}, {"analyze", "server.log"}, {"reproduce", "server.log", "-o", "incident.toml"}} {
+	for _, command := range [][]string{
+		{"run", "app.toml"}, {"tune", "app.toml"}, {"analyze", "server.log"}, {"reproduce", "server.log", "-o", "incident.toml"},
+	} {
 		screen := flatOutput(command...)
 		wantAll(t, screen, incomplete, "migration.policy=bidirectional")
-		wantNone(t, screen, "needs no fix")
+		wantNone(t, screen, "needs no fix", "KEEP")
 	}
 
 	// The broker logs the same line when the only canary restarts.

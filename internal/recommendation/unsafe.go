@@ -44,7 +44,11 @@ func whyIncurable(a *safety.Assessment) (why string, rejected bool) {
 	case a.Costly && a.AwaitsBrokers():
 		return "A longer timeout does not repair the brokers' writes.", true
 	case a.Costly:
-		return "A longer timeout was rejected, because it prolongs the scenario's outages.", true
+		longer := "A longer"
+		if a.Applies(answer.RaiseSession) || a.Applies(answer.RaisePoll) {
+			longer = "A still longer"
+		}
+		return longer + " timeout was rejected, because it prolongs the scenario's outages.", true
 	case a.PartlyCurable:
 		return "A longer timeout prevents some of them, but adds downtime in the scenario.", false
 	case safety.OfBrokers(a.Incurable):

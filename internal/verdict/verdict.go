@@ -114,11 +114,12 @@ func (g *group) exceedsCapacity() bool {
 	return g.overloaded() != nil && remedy.FinalLoad(g.report.Input, g.fleets[0]) >= 1
 }
 
-// Unblamed returns a serious verdict that has a fix but no root cause, or nil.
+// Unblamed returns a verdict that has a fix but no root cause, or nil. It is serious, or about a wrong configuration.
 func Unblamed(r *runner.Report, name string) *answer.Finding {
 	g := newGroup(r, r.Summary.Group(name))
 	f := g.answer(false).Findings[0]
-	if f.Level != answer.Bad || len(f.Fixes) == 0 || g.exceedsCapacity() {
+	misconfigured := f.Advises(answer.AllowMigration) || f.Advises(answer.SameRemoteAssignor)
+	if f.Level != answer.Bad && !misconfigured || len(f.Fixes) == 0 || g.exceedsCapacity() {
 		return nil
 	}
 	return &f
