@@ -218,10 +218,13 @@ func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, chec
 	}
 	set := fmt.Sprintf("%s=%d", liveness.ThresholdKey(f), check.Threshold(rare(d)))
 	instead := answer.Clause(answer.Client{}, answer.TolerantProbe)
-	switch what {
-	case aStall: // a probe exists to end a hang
+	waitsForService := func(e scenario.Event) bool { return e.Do == scenario.Stall && e.Cause == answer.Dependency && v.actsOn(&e, f) }
+	switch {
+	case what == aStall && slices.ContainsFunc(v.Events, waitsForService): // a consumer that polls passes the probe as it is
+		instead, set = answer.Clause(answer.Client{}, answer.RepairService)+"; a restart cannot repair another service", ""
+	case what == aStall: // a probe exists to end a hang
 		instead = answer.Clause(answer.Client{}, answer.RemoveStall) + "; relax the probe only if the stall is slow work"
-	case aCallback:
+	case what == aCallback:
 		instead = answer.Clause(answer.Client{}, answer.ShortenCallback) + ", or relax the probe"
 	}
 	v.report(fleetKey(fleet, "pod.liveness"), cure{instead, set},

@@ -49,7 +49,7 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 		r.Rollout[0] = strings.TrimSpace(s.draft.cooperativePremise() + " " + r.Rollout[0])
 		f.Notes, r.Rollout = r.Rollout[:1], r.Rollout[1:]
 	}
-	f.Notes = slices.Concat(f.Notes, f.premises(s, r), measuredNotes(r), r.Rollout, s.advice(r))
+	f.Notes = union(f.Notes, slices.Concat(f.premises(s, r), measuredNotes(r), r.Rollout, s.advice(r))...)
 }
 
 // configByLibrary returns the changes in the syntax of each library that they affect.
@@ -99,6 +99,8 @@ func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	notes.add(r.ID == answer.LeaveOnClose && s.draft.fleets[0].streams(), answer.NeedsVolume+": without one, this change can add downtime.")
 	mayBeStreams := s.draft.fleets[0].client.origin == assumed && !s.Scenario.UsesConsumerProtocol()
 	notes.add(r.ID == answer.Dynamic && mayBeStreams, "If you use it, Kafka Streams must also leave the group on close.")
+	longSession := remedy.KeptSession(&s.Scenario.Fleets[0], &r.Scenario.Fleets[0])
+	notes.add(longSession != "", longSession)
 	notes.add(f.minor, "This addresses one of the lesser faults, not the first cause.")
 	notes.add(r.ID == answer.Static && s.draft.fleets[0].setting(sessionTimeout).origin == assumed,
 		"It needs stable pod names, which a Deployment lacks, and a session timeout of at least "+

@@ -135,3 +135,37 @@ pod.kind = "statefulset"`
 	wantAll(t, assumed, "not after an OOM kill")
 	wantNone(t, assumed, "Try A")
 }
+
+// The pauses start the rebalance that the stall blocks, so their fix can beat every fix for the stall.
+func TestRunShowsAnOptionThatBeatsTheOneToTry(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(45), fleetOf("java-2.8", 6, "0s", false)+"\nper-record = \"8ms\"",
+		eventAt("4m", "pause", `who = "app-2"`, `for = "14s"`, `every = "4m"`, `until = "40m"`)+
+			eventAt("19m", "stall", `who = "app-5"`, `for = "8m"`, `cause = "dependency"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "STUCK REBALANCE", ") session.timeout.ms=45s", "This is for the pause.")
+}
+
+func TestReproduceWarnsOfALongSessionWithoutStaticMembership(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(40), fleetOf("streams", 3, "25s", true)+`
+config = { session.timeout.ms = 300000, num.stream.threads = 2, restore-time = "20s" }`, rolloutOf("deployment"))
+
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"),
+		"Remove group.instance.id", "Lower the session timeout to 45s too")
+}
+
+func TestLintRelaxesNoProbeForAnotherServicesOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const relaxes = "--set fleet.app.pod.liveness.failures="
+	fleet := fleetOf("java", 4, "0s", false) + "\npod = { kind = \"deployment\", liveness.poll-within = \"30s\" }"
+	stall := eventAt("5m", "stall", `who = "app"`, `for = "4m"`)
+
+	saveApp(t, underLoad(20), fleet, stall)
+	wantAll(t, flatOutput("lint", "app.toml"), relaxes)
+
+	saveApp(t, underLoad(20), fleet, stall+`cause = "dependency"`)
+	screen := flatOutput("lint", "app.toml")
+	wantAll(t, screen, "liveness-probe-too-strict", "repair the service")
+	wantNone(t, screen, relaxes)
+}

@@ -96,15 +96,14 @@ func preparations(from, to *scenario.Fleet) (steps []string) {
 			steps = append(steps, "Set config.Version to sarama.V2_3_0_0 or later.")
 		}
 	case from.Static && !to.Static:
-		then := "Each old static member keeps its partitions until its session expires, and can block a rebalance that long."
-		if session := to.Plan.Config.SessionTimeout; session > answer.DefaultSession && session == from.Plan.Config.SessionTimeout {
-			then += " Lower the session timeout to " + Span(answer.DefaultSession) +
-				" too, unless pauses or batches need more: each crash would stop partitions for " + Span(session) + "."
-		} else if from.Plan.Config.SessionTimeout > answer.DefaultSession && !from.Plan.Config.ConsumerProtocol {
+		then, warning := "Each old static member keeps its partitions until its session expires, and can block a rebalance that long.", KeptSession(from, to)
+		if warning == "" && from.Plan.Config.SessionTimeout > answer.DefaultSession && !from.Plan.Config.ConsumerProtocol {
 			then = "Each stopped static member blocks rebalances for up to " + Span(from.Plan.Config.SessionTimeout) +
 				", unless you remove it with Admin.removeMembersFromConsumerGroup."
 		}
-		steps = append(steps, answer.RemoveInstanceID+". "+then)
+		if steps = append(steps, answer.RemoveInstanceID+". "+then); warning != "" {
+			steps = append(steps, warning)
+		}
 	}
 	if LeaveKey(from) != "" && LeaveKey(to) == "" {
 		if LeaveKey(from) == LeaveOption {
@@ -115,6 +114,17 @@ func preparations(from, to *scenario.Fleet) (steps []string) {
 		}
 	}
 	return steps
+}
+
+// KeptSession warns if a fleet gives up static membership, but keeps the long session timeout that suited it. It returns ""
+// otherwise.
+func KeptSession(from, to *scenario.Fleet) string {
+	session := to.Plan.Config.SessionTimeout
+	if !from.Static || to.Static || session <= answer.DefaultSession || session != from.Plan.Config.SessionTimeout {
+		return ""
+	}
+	return "Lower the session timeout to " + Span(answer.DefaultSession) +
+		" too, unless pauses or batches need more: each crash would stop partitions for " + Span(session) + "."
 }
 
 // Preconditions names the changes, given as KEY=VALUE, that need a restart of the brokers.

@@ -105,6 +105,10 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		competes := try >= 0 || forOther && o.Effect == answer.Helps
 		hidden := o.Effect == answer.Harmful && o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
 		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
+		if try >= 0 && forOther && o.Effect == answer.Helps && !o.Removal {
+			all[i].Rival = o.Downtime <= advised && 2*o.HealthyEvictions < advice.Options[try].HealthyEvictions
+			all[i].OtherFault = other || all[i].Rival
+		}
 		if o.Effect.Gains() {
 			all[i].Needs = remedy.Preconditions(o.Changes)
 		}

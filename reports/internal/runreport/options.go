@@ -49,7 +49,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			minor = append(minor, name)
 		case option.Effect == answer.NoGain:
 			useless = append(useless, name)
-		case i == g.Next:
+		case i == g.Next, g.Options[i].Rival:
 			o.add(a, g, i, true)
 		case room == 0, !d.notes && needsNote: // without its note, the row would mislead
 			if o.hidden++; g.Options[i].Tempting && option.Effect.Gains() && notable == "" {
