@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident"
 	"simulate/internal/answer"
+	"simulate/internal/faultdetail"
 	"simulate/reproduce"
 )
 
@@ -40,6 +41,16 @@ func TestNoFixIsAdvisedWithoutARunOfSlowProcessing(t *testing.T) {
 		})
 		if a.Try != want || (a.Withheld != "") != (want < 0) {
 			t.Errorf("%v: want try %d, got %+v", candidates, want, a)
+		}
+	}
+}
+
+func TestALongerSessionIsNoFixForAHang(t *testing.T) {
+	longer := reproduce.Fix{ID: string(answer.RaiseSession)}
+	for detail, want := range map[incident.FaultDetail]bool{faultdetail.Hung: true, faultdetail.Handler: false} {
+		r := &reproduce.Reproduction{Causes: []reproduce.Cause{{Detail: detail}}}
+		if cannotActOn(r, longer, incident.FaultSlow) != want || cannotActOn(r, longer, incident.FaultPause) {
+			t.Errorf("detail %v: want %t for slow processing, and false for a pause", detail, want)
 		}
 	}
 }

@@ -379,6 +379,7 @@ func TestFollowEvent(t *testing.T) {
 		record(logs.PollTimeout, func(e *logs.Event) { e.Client, e.For = "orders-1", 1500*time.Millisecond }),
 		record(logs.JoinSent, func(e *logs.Event) { e.At, e.Group, e.Client = logs.NoTime, "", "" }),
 		record(logs.Migrated, func(e *logs.Event) { e.Text = "consumer" }),
+		record(logs.Migrated, func(e *logs.Event) { e.Text = logs.UpgradeRefused }),
 		record(logs.HeartbeatSent, same),
 	} {
 		if err := FollowEvent(&b, &e, nil); err != nil {

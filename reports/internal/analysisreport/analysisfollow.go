@@ -10,10 +10,10 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
-	"simulate/internal/kafka"
 	"simulate/internal/phrase"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
+	"simulate/sim/wire"
 )
 
 // followed says what a record of each kind means which changes what a reader should know. What stands in braces is of the
@@ -102,7 +102,7 @@ func eventSaid(template string, e *logs.Event) string {
 	if e.For > 0 {
 		lasted = " in " + timed(e.For)
 	}
-	if e.Kind == logs.Migrated && kafka.IsRefusal(e.Text) {
+	if e.Kind == logs.Migrated && e.Text != wire.ConsumerProtocol && e.Text != wire.ClassicProtocol {
 		template = "could not change its protocol{text}"
 	} else if e.Kind == logs.Migrated {
 		text = textfmt.Clean(e.Text)
