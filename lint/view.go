@@ -282,6 +282,9 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	}
 	crashes, hangs, stays := v.crashes(p.Group), v.hangsWhileStatic(p.Group), v.stopsWithoutLeaving(p.Group)
 	blocks := v.prolongsCallback(p, d)
+	abandonsIDs := slices.ContainsFunc(remedy.Fleets(v.Scenario, p.Group), func(f *scenario.Fleet) bool {
+		return remedy.RunsOutOfRetries(v.Scenario, f)
+	})
 	loops := func(e scenario.Event) bool {
 		return e.Do == scenario.CrashLoop || kills(&e) && e.Every != nil && e.PerDay == 0
 	}
@@ -292,6 +295,8 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 		instead = "shorten the revoke callback first, because the group waits for it as long as the session timeout. Then " + instead
 	case stays:
 		instead = "make the consumers leave the group on shutdown first, because a longer session timeout prolongs each restart and scale-down. Then " + instead
+	case abandonsIDs:
+		instead += "; a longer session timeout also needs more retry.retries, or it prolongs the outage after the broker's crash"
 	case crashes:
 		instead += "; a longer session timeout also prolongs each crash in this scenario"
 	case hangs:
@@ -307,7 +312,7 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if most := v.Broker.MaxSessionTimeout; !p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
 	}
-	if instead += remedy.JoinCost(p, d); crashes || hangs || stays || blocks {
+	if instead += remedy.JoinCost(p, d); crashes || hangs || stays || blocks || abandonsIDs {
 		return cure{instead: instead}
 	}
 	if p.Config.ConsumerProtocol {

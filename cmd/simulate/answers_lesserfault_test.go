@@ -169,3 +169,48 @@ func TestLintRelaxesNoProbeForAnotherServicesOutage(t *testing.T) {
 	wantAll(t, screen, "liveness-probe-too-strict", "repair the service")
 	wantNone(t, screen, relaxes)
 }
+
+// After a broker crash, kafkajs abandons its member ID, and the group waits for that session.
+func TestALongerSessionOfKafkajsComesWithItsRetries(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const longer = "--set fleet.app.config.session.timeout.ms="
+	const head = `duration = "30m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 12, rate = "6/s" }]`
+	fleet := fleetOf("kafkajs", 4, "0s", false) + "\nper-record = \"15ms\""
+	stalls := eventAt("4m", "stall", `who = "app-2"`, `for = "50s"`, `every = "4m"`, "times = 4")
+
+	saveApp(t, head, fleet, stalls)
+	wantAll(t, flatOutput("lint", "app.toml"), longer)
+	wantNone(t, flatOutput("run", "app.toml"), "retries=10")
+
+	saveApp(t, head, fleet, stalls+eventAt("21m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "60s"`))
+	wantNone(t, flatOutput("lint", "app.toml"), longer)
+	screen := flatOutput("run", "app.toml")
+	wantAll(t, screen, "1m30s, retries=10", "--set-b fleet.app.config.retries=10")
+	wantNone(t, screen, "HARMFUL")
+}
+
+// Streams stays a member when it closes, so a scenario needs no kill to express a missing LeaveGroup.
+func TestAKilledStreamsInstanceNeedsStandbysNotClose(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, down := range []string{"70s", "2m", "5m"} {
+		saveApp(t, underLoad(30), fleetOf("streams", 4, "10s", false)+"\nconfig = { restore-time = \"3m\", persistent-state = false }",
+			eventAt("6m", "restart", `who = "app-3"`, "graceful = false", `down = "`+down+`"`))
+
+		screen := flatOutput("run", "app.toml")
+		wantAll(t, screen, "Tasks had to restore their state", "Fix Set num.standby.replicas")
+		wantNone(t, screen, "CloseOptions")
+	}
+}
+
+func TestAFaultIsNoLongerThanTheRun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for verb, says := range map[string]string{"stall": "stopped polling", "pause": "was paused", "drop": "could not reach the coordinator"} {
+		saveApp(t, underLoad(20), fleetOf("java", 4, "0s", false), eventAt("6m", verb, `who = "app-2"`, `for = "2h"`))
+
+		screen := flatOutput("run", "app.toml", "--no-verify")
+		wantAll(t, screen, says+" from 6m00s to the end of the run")
+		wantNone(t, screen, "2h")
+	}
+}

@@ -121,6 +121,8 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 		return "can evict a busy consumer"
 	case f.ID == string(answer.LowerSession) && (outlastsSessions(r) || staticRestart): // static members often have state
 		return "if partitions have no state"
+	case f.ID == string(answer.Static):
+		return "needs stable pod names"
 	case fault == incident.FaultRestart && needsClose(r, f) && mayBeCrashLoop(r):
 		return "not if killed"
 	case (f.ID == string(answer.LeaveOnClose) || f.ID == string(answer.Dynamic)) && assumesStateless(r):

@@ -201,7 +201,6 @@ func (x Subject) Case() answer.Case {
 	}
 	c.StopsOthers = !fault.Routine && stopped > fault.Downtime/2
 	if fault.Kind == answer.Coordinator {
-		killsBroker := func(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }
 		c.Graceful = worst.Verb == string(scenario.BrokerRestart) && x.Scenario != nil && !slices.ContainsFunc(x.Scenario.Events, killsBroker)
 		c.NoSuccessor = x.Group.State == wire.Dead && worst.Verb == string(scenario.BrokerRestart) && !c.Graceful
 		c.InRollout = x.movesInRollout()
@@ -219,8 +218,8 @@ func (x Subject) Case() answer.Case {
 		if staggered && !fault.Routine && stopped > 0 {
 			c.StopsOthers = c.StopsOthers || x.Client().Cooperative != ""
 		}
-		// Outside Kubernetes, kill also stands for an exit without close().
-		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) || x.lostNode()
+		// Outside Kubernetes, kill also stands for an exit without close(), unless the client stays a member when it closes.
+		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) || x.lostNode() || fault.Kind == answer.Crash && LeaveKey(f) != ""
 		connectionLost := fault.Kind == answer.Network || fault.Kind == answer.Coordinator
 		c.GivesUpID = f.Plan.Client == "kafka-go" && connectionLost && c.SessionExpired && f.Plan.Config.SessionTimeout >= kafkaGoPatience
 		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval) ||

@@ -156,7 +156,9 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	p.Cost = "A crash then takes up to " + Span(d) + " to detect" + JoinCost(&z.fleet.Plan, d) + "."
 	if LeaveKey(z.fleet) != "" && !z.Static {
 		p.Cost += " So does each restart, unless you also make this client leave the group on close."
-	} else if retries := MoreRetries(z.fleet); retries != "" {
+	} else if retries := MoreRetries(z.fleet); RunsOutOfRetries(z.Subject.Scenario, z.fleet) {
+		p.Title, p.changes = p.Title+", "+RetriesKey+"="+retries, both(p.changes, setting(RetriesKey, retries).changes)
+	} else if retries != "" {
 		p.Cost += " So can a broker crash, unless you also raise retry.retries to " + retries + "."
 	}
 	return p
@@ -171,6 +173,14 @@ func MoreRetries(f *scenario.Fleet) string {
 	}
 	return strconv.Itoa(enough)
 }
+
+// RunsOutOfRetries reports whether a broker crash of the scenario can make a kafkajs fleet abandon its member IDs. The group then
+// waits for their sessions to expire.
+func RunsOutOfRetries(s *scenario.Scenario, f *scenario.Fleet) bool {
+	return MoreRetries(f) != "" && slices.ContainsFunc(s.Events, killsBroker)
+}
+
+func killsBroker(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }
 
 // SessionForDrop returns the session timeout that outlasts an event's lost packets with the margin, or 0 if it loses none.
 func SessionForDrop(f *scenario.Fleet, e *scenario.Event, length time.Duration) time.Duration {

@@ -323,12 +323,14 @@ func recurrence(fault *harm.Fault) string {
 }
 
 // happened describes an occurrence in a sentence. It returns "" if the trace does not say what happened.
-func happened(o *harm.Occurrence) string {
+func (g *group) happened(o *harm.Occurrence) string {
 	who, span, event := phrase.NameOf(o.Who, ""), " from "+at(o.At), textfmt.Clean(o.Verb)
 	if o.Probed {
 		span += " until its liveness probe ended the process at " + at(o.CutShort)
 	} else if o.CutShort > 0 {
 		span += " until it exited at " + at(o.CutShort)
+	} else if o.For() > 0 && o.Until > g.report.Summary.To {
+		span += " to the end of the run"
 	} else if o.For() > 0 {
 		span = " for " + textfmt.Duration(o.For()) + span
 	}

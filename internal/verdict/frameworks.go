@@ -58,6 +58,9 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 			}
 		}
 		waited := stable >= harm.Noticeable && fault.Kind.Planned() && len(fault.Removals) == 0 && g.TimeIn[wire.Empty] < time.Second
+		// A restoration goes on through later rebalances that leave its task in place.
+		restore, sinceLast := c.Streams.RestoreTime, o.Until.Sub(settled)
+		restored := sinceLast >= restore || sinceLast >= harm.Noticeable && restore <= o.For() && 2*restore > o.For()
 		switch {
 		case c.ScheduledRebalanceDelay >= harm.Noticeable && (expired || lost && o.Open && g.Members > 0):
 			return "Connect leaves a lost worker's tasks unassigned for scheduled.rebalance.max.delay.ms (" +
@@ -66,12 +69,13 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 		case c.ScheduledRebalanceDelay >= harm.Noticeable && waited:
 			return "Connect leaves a stopped worker's tasks unassigned for up to scheduled.rebalance.max.delay.ms (" +
 				textfmt.Duration(c.ScheduledRebalanceDelay) + "). Downtime counts tasks here.", []answer.FixID{answer.LowerTasksDelay}
-		case c.Streams.RestoreTime > 0 && g.Members > 0 && g.Unassigned > o.Downtime/2 && o.Until.Sub(settled) >= c.Streams.RestoreTime &&
-			(settled > o.Since || !c.Streams.PersistentState):
+		case restore > 0 && restored && g.Members > 0 && g.Unassigned > o.Downtime/2 && (settled > o.Since || !c.Streams.PersistentState):
 			fixes = []answer.FixID{answer.PersistState, answer.Standbys}
 			gone := (fault.Kind == answer.Crash || fault.Kind == answer.Scaling) && !fault.Worst().Returned
 			if gone || c.Streams.PersistentState {
 				fixes = fixes[1:]
+			} else if fault.Kind == answer.Crash && fault.Worst().Away() > c.SessionTimeout { // other instances take the tasks first
+				slices.Reverse(fixes)
 			}
 			return "Tasks had to restore their state before they could run.", fixes
 		}

@@ -93,7 +93,7 @@ func (g *group) errors(fault *harm.Fault, list []metrics.Failure, level answer.L
 	}
 	f := &answer.Finding{
 		Level: level, Title: title, Summary: g.name + " had " + count, Brief: count,
-		Cause: []string{happened(cause), textfmt.Short(first.Who) + " got " + phrase.FailureName(first) + " at " + at(first.At) + ". " + result},
+		Cause: []string{g.happened(cause), textfmt.Short(first.Who) + " got " + phrase.FailureName(first) + " at " + at(first.At) + ". " + result},
 	}
 	ids := g.fixesFor(fault)
 	switch id, timedOut := g.fixError(first), g.joinTimeout(fault, first); {
@@ -236,7 +236,7 @@ func (g *group) overran(fault *harm.Fault) *answer.Finding {
 	f := &answer.Finding{
 		Level: answer.Warn, Title: "POLL TIMEOUT", Brief: metrics.Plural(n, "poll timeout") + " without an eviction",
 		Summary: who + " of " + g.name + " exceeded max.poll.interval.ms " + metrics.Times(n),
-		Cause:   []string{happened(fault.Worst()), effect},
+		Cause:   []string{g.happened(fault.Worst()), effect},
 	}
 	if g.repeatsBatches(fault) {
 		f.Level = answer.Bad
@@ -252,7 +252,7 @@ func (g *group) repeatsBatches(fault *harm.Fault) bool {
 
 // removal explains why a member timed out.
 func (g *group) removal(fault *harm.Fault, r *harm.Removal) []string {
-	who, activity := phrase.NameOf(r.Who, r.Member), happened(r.Of)
+	who, activity := phrase.NameOf(r.Who, r.Member), g.happened(r.Of)
 	switch {
 	case activity != "":
 	case r.Of.Kind == answer.ShortTimeout && !harm.BySession(r.Eviction):

@@ -105,9 +105,10 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		competes := try >= 0 || forOther && o.Effect == answer.Helps
 		hidden := o.Effect == answer.Harmful && o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
 		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
-		if try >= 0 && forOther && o.Effect == answer.Helps && !o.Removal {
-			all[i].Rival = o.Downtime <= advised && 2*o.HealthyEvictions < advice.Options[try].HealthyEvictions
-			all[i].OtherFault = other || all[i].Rival
+		beatsTry := try >= 0 && o.Downtime <= advised && 2*o.HealthyEvictions < advice.Options[try].HealthyEvictions
+		onlyHelp := try < 0 && 3*o.Downtime < 2*advised && !slices.ContainsFunc(all, func(o answer.Option) bool { return o.Rival })
+		if forOther && o.Effect == answer.Helps && !o.Removal && (beatsTry || onlyHelp) {
+			all[i].Rival, all[i].OtherFault = true, true
 		}
 		if o.Effect.Gains() {
 			all[i].Needs = remedy.Preconditions(o.Changes)

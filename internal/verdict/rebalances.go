@@ -105,25 +105,25 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	blocker, activity, ending := phrase.StuckCause(&stuck)
 	switch {
 	case w.Of.Restored, w.Of.Kind == answer.LivenessProbe:
-		activity = happened(w.Of)
+		activity = g.happened(w.Of)
 	case blocker.Because == trace.CauseDelay:
 		activity, ending = g.initialDelay(w.Stuck, &blocker, ending)
 	case isBacklog(w):
-		activity = happened(w.Of) + " That left a backlog: " + activity
+		activity = g.happened(w.Of) + " That left a backlog: " + activity
 	case trace.IsDead(blocker.Because) && !w.Of.Kind.Exits():
 		before := *w.Of
 		if before.CutShort > 0 && !before.Probed && before.Who == blocker.Who { // the next sentence has the exit
 			before.CutShort, before.Until = 0, before.At
 		}
-		activity = strings.TrimSpace(happened(&before) + " " + activity)
+		activity = strings.TrimSpace(g.happened(&before) + " " + activity)
 	case trace.IsDead(blocker.Because) && w.Of.By == harm.GracePeriod:
 		activity += " It was killed when its grace period expired."
 	case trace.IsDead(blocker.Because) && w.Of.By != "":
 		activity += " Reason: " + textfmt.Short(w.Of.By) + "."
 	case w.Of.Who != blocker.Who || w.Of.Kind == answer.Network && blocker.Because != trace.CauseUnreachable:
-		activity = strings.TrimSpace(happened(w.Of) + " " + activity)
+		activity = strings.TrimSpace(g.happened(w.Of) + " " + activity)
 	case w.Of.CutShort > 0 && w.Of.CutShort < w.Until: // the blocker's link has the planned end of the fault
-		activity = happened(w.Of)
+		activity = g.happened(w.Of)
 	}
 	f.Cause = []string{activity, "", g.heartbeatsStopped(w.Stuck) + ending}
 	if during != nil {
@@ -202,7 +202,7 @@ func (g *group) coordinatorMoved(fault *harm.Fault) *answer.Finding {
 	}
 	f := &answer.Finding{
 		Level: answer.Warn, Title: "COORDINATOR UNAVAILABLE", Summary: g.name + " had " + brief, Brief: brief,
-		Cause: []string{happened(longest), "Commits and heartbeats fail until a broker has loaded the group."},
+		Cause: []string{g.happened(longest), "Commits and heartbeats fail until a broker has loaded the group."},
 	}
 	if g.subject(fault).Case().InRollout {
 		f.Cause = append(f.Cause, "A deployment was running. With other timing, a LeaveGroup is lost, and the group waits for that member's session.")
@@ -217,7 +217,7 @@ func (g *group) commitsFailed(fault *harm.Fault) *answer.Finding {
 			brief := "could not commit offsets for " + textfmt.Duration(length)
 			return &answer.Finding{
 				Level: answer.Warn, Title: "COMMITS FAILING", Summary: g.name + " " + brief, Brief: brief,
-				Cause: []string{happened(o), "A crash or a rebalance meanwhile delivers all records since the last commit again."},
+				Cause: []string{g.happened(o), "A crash or a rebalance meanwhile delivers all records since the last commit again."},
 			}
 		}
 	}
@@ -231,7 +231,7 @@ func (g *group) frequent(fault *harm.Fault) *answer.Finding {
 	}
 	f := &answer.Finding{
 		Level: answer.Warn, Title: frequentTitle, Summary: g.name + " had " + metrics.Plural(len(g.Rebalances), "rebalance"),
-		Brief: metrics.Plural(len(fault.Triggered), "rebalance") + " triggered", Cause: []string{happened(fault.Worst())},
+		Brief: metrics.Plural(len(fault.Triggered), "rebalance") + " triggered", Cause: []string{g.happened(fault.Worst())},
 	}
 	if g.has(metrics.Storm) {
 		f.Level = answer.Bad
@@ -294,7 +294,7 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 	}
 	during := slices.IndexFunc(fault.Occurrences, func(x *harm.Occurrence) bool { return x.At <= o.Until && x.Until >= o.Since })
 	cause := fault.Occurrences[max(0, during)]
-	f.Cause = []string{cmp.Or(happened(cause), "The outage started at "+at(o.Since)+".")}
+	f.Cause = []string{cmp.Or(g.happened(cause), "The outage started at "+at(o.Since)+".")}
 	if c := g.subject(fault).Case(); fault.Kind == answer.Deployment && c.Static {
 		f.Cause = append(f.Cause, "A static member's partitions wait until it returns.")
 	} else if c.HoldsPlace {
@@ -336,7 +336,7 @@ func (g *group) shortOutages(fault *harm.Fault) *answer.Finding {
 	brief := fmt.Sprintf("did not consume its partitions %.0f%% of the time", math.Ceil(100*share))
 	return &answer.Finding{
 		Level: answer.Warn, Title: downtimeTitle, Summary: g.name + " " + brief, Brief: brief,
-		Cause: []string{happened(fault.Worst()), fmt.Sprintf("Each outage was shorter than %v.", harm.Noticeable)},
+		Cause: []string{g.happened(fault.Worst()), fmt.Sprintf("Each outage was shorter than %v.", harm.Noticeable)},
 	}
 }
 
@@ -397,7 +397,7 @@ func (g *group) anomaly() *answer.Finding {
 			addsNoJoin := ofMembership && !fault.Kind.Exits() && len(fault.Removals)+len(fault.Triggered)+len(fault.Overruns) == 0
 			if unplanned && !addsOneJoin && !addsNoJoin || fault.Kind == answer.Unknown {
 				f := g.anomalyFinding(a)
-				f.Cause, f.Blame = nonEmpty(happened(fault.Worst()), f.Cause[0]), fault.Blame()
+				f.Cause, f.Blame = nonEmpty(g.happened(fault.Worst()), f.Cause[0]), fault.Blame()
 				f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 				return f
 			}

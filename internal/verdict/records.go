@@ -33,7 +33,7 @@ func (g *group) skippedNew(fault *harm.Fault) *answer.Finding {
 	if !g.subject(fault).SkipsNewRecords() {
 		return nil
 	}
-	return g.skipped(g.Records.Skipped.NewPartitions, happened(fault.Worst()),
+	return g.skipped(g.Records.Skipped.NewPartitions, g.happened(fault.Worst()),
 		"With auto.offset.reset=latest, the records that reach a new partition before its first consumer are never consumed.")
 }
 

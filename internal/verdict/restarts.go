@@ -69,7 +69,7 @@ func (g *group) probeRestart(fault *harm.Fault) *answer.Finding {
 		brief, summary = metrics.Plural(n, "restart"), "liveness probes restarted consumers of "+g.name+" "+metrics.Times(n)
 	}
 	return &answer.Finding{
-		Level: answer.Warn, Title: "PROBE FAILED", Summary: summary, Brief: brief, Cause: []string{happened(fault.Worst())},
+		Level: answer.Warn, Title: "PROBE FAILED", Summary: summary, Brief: brief, Cause: []string{g.happened(fault.Worst())},
 	}
 }
 
@@ -88,7 +88,7 @@ func (g *group) probeLoop(fault *harm.Fault) *answer.Finding {
 	f := &answer.Finding{
 		Level: answer.Bad, Title: "REBALANCE LOOP", Brief: "restart loop",
 		Summary: "a liveness probe restarted consumers of " + g.name + " " + metrics.Times(g.probeRestarts(fault)),
-		Cause:   []string{happened(fault.Worst()), "Each new process reads the uncommitted records again."},
+		Cause:   []string{g.happened(fault.Worst()), "Each new process reads the uncommitted records again."},
 	}
 	if !repeatsWork {
 		f.Summary += ", and that goes on"
