@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"regexp"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // These clients join in the background, and take their partitions only in the next poll.
@@ -94,6 +96,7 @@ fleet = [
 
 // Both faults expire all five sessions, but the group stays empty after the stall.
 func TestTheTimeWithoutMembersRanksLoggedFaults(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, stall := range []string{"70s", "3m"} {
 		saveLog(t, "kafka = \"3\"\nbrokers.count = 3\n"+underLoad(35), fleetOf("kafkajs", 5, "0s", false),

@@ -87,6 +87,7 @@ func TestLintPutsRepeatedCrashesBeforeALongerSession(t *testing.T) {
 
 // kafka-go leaves after each failed write, so the rebalances of that outage look like startups.
 func TestAnOutageFromFailedWritesOutranksAShorterOne(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for length, headline := range map[string]string{"3m": "BROKER ERROR:", "5m": "BROKER ERROR:", "50s": "EVICTION:"} {
 		saveLog(t, underLoad(40)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "go", false),
@@ -122,6 +123,7 @@ func TestALesserFailoverKeepsItsCaveatAboutCommits(t *testing.T) {
 }
 
 func TestAnOOMKillDoesNotExplainADeploymentWithoutClose(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(45), fleetOf("kafka-go", 5, "go", false)+"\npod.kind = \"deployment\"",
 		eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "40s"`)+
@@ -147,6 +149,7 @@ func TestAScaleUpAfterACoordinatorMoveHasItsOwnTime(t *testing.T) {
 }
 
 func TestStaticMembershipIsNoAdviceForAPodInAScriptedCrashLoop(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(25), fleetOf("sarama", 5, "go", false)+"\npod.kind = \"statefulset\"",
 		eventAt("6m", "crash-loop", `who = "app-3"`, `up = "40s"`, `until = "21m"`))

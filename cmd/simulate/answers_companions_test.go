@@ -85,6 +85,7 @@ func TestAnOptionWithoutNotesStillNamesItsBrokerRestart(t *testing.T) {
 }
 
 func TestARollingRestartWithoutCloseIsNotNamedACrash(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	writes := eventAt("6m", "slow-append", `append = "8s"`, `for = "4m"`)
 	for do, want := range map[string]string{"rolling-restart": "restart without close (app-", "restart": "crash (app-"} {
@@ -95,6 +96,7 @@ func TestARollingRestartWithoutCloseIsNotNamedACrash(t *testing.T) {
 }
 
 func TestOnlyASlowCoordinatorLoadCallsForCompaction(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	crash := eventAt("6m", "broker-restart", `broker = "coordinator(app)"`, `down = "40s"`, "graceful = false")
 	saveApp(t, underLoad(15)+"\nbrokers = { count = 3, load = \"50s\" }", fleetOf("kafka-go", 4, "go", false), crash)
@@ -222,6 +224,7 @@ func TestTuneSaysWhyItWaitsOutNoLongDropBesideAnotherCause(t *testing.T) {
 }
 
 func TestRunSaysWhichLesserFaultEvictedHealthyMembers(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(20)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "2s", false),
 		eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "40s"`)+

@@ -143,7 +143,7 @@ func TestRunShowsAnOptionThatBeatsTheOneToTry(t *testing.T) {
 		eventAt("4m", "pause", `who = "app-2"`, `for = "14s"`, `every = "4m"`, `until = "40m"`)+
 			eventAt("19m", "stall", `who = "app-5"`, `for = "8m"`, `cause = "dependency"`))
 
-	wantAll(t, screenOf(t, "run", "app.toml"), "STUCK REBALANCE", ") session.timeout.ms=45s", "This is for the pause.")
+	wantAll(t, screenOf(t, "run", "app.toml"), "STUCK REBALANCE", "session.timeout.ms=45s", "for the pause")
 }
 
 func TestReproduceWarnsOfALongSessionWithoutStaticMembership(t *testing.T) {

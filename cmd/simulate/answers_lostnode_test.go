@@ -53,6 +53,7 @@ func TestNoSessionTimeoutKeepsAKafkaGoMemberThatCannotReconnect(t *testing.T) {
 }
 
 func TestTuneSaysThatAGracefulBrokerRestartRarelyEvictsKafkaGo(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, "duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 15, rate = \"150/s\" }]\nbrokers.count = 3",
 		"client = \"kafka-go\"\ncount = 5\nper-record = \"3ms\"\nboot = \"go\"", "")
@@ -90,6 +91,7 @@ func TestAConsumerThatClosesMayOutlastItsGracePeriod(t *testing.T) {
 
 // kafka-python sends no heartbeats in its revoke callback. Its members expire in each rebalance, and rejoin within milliseconds.
 func TestAMemberThatRejoinsAtOnceWasNotKilled(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	var demand []string
 	for peak := range 4 {

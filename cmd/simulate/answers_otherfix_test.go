@@ -114,6 +114,7 @@ func TestTuneSaysWhichEvictionsItsChangePrevents(t *testing.T) {
 }
 
 func TestRunSaysWhenARepeatedFaultBegan(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for do, verb := range map[string]string{"stall": "stalled", "pause": "paused"} {
 		saveApp(t, underLoad(25), fleetOf("kafkajs", 3, "1s", false),

@@ -63,6 +63,7 @@ func TestClosingInACrashLoopHelpsOnlyUnlessKilled(t *testing.T) {
 }
 
 func TestATimeoutKeepsItsMarginBesideAFaultWithoutCure(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for stall, poll := range map[string]string{"3m": "300000", "170s": "300000", "110s": "180000"} {
 		saveApp(t, underLoad(25), "count = 4\nconfig.\"group.protocol\" = \"consumer\"\nconfig.max.poll.interval.ms = 90000",
@@ -74,6 +75,7 @@ func TestATimeoutKeepsItsMarginBesideAFaultWithoutCure(t *testing.T) {
 }
 
 func TestAnEvictionDuringFailedWritesIsNoSecondCrash(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, at := range []string{"14m", "18m"} {
 		saveLog(t, underLoad(25)+"\nbrokers.count = 3", "client = \"kafka-go\"\ncount = 4",

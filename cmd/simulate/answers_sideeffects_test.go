@@ -82,6 +82,7 @@ func TestASessionThatOutlastsItsTimeoutIsExplained(t *testing.T) {
 }
 
 func TestReproduceSaysWhatItsTableAssumesOfRestarts(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(45), fleetOf("kafka-go", 5, "1s", false),
 		eventAt("8m", "crash-loop", `who = "app-4"`, `up = "70s"`, `until = "18m"`)+eventAt("28m", "drop", `who = "app-1"`, `for = "70s"`))
