@@ -49,12 +49,14 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			minor = append(minor, name)
 		case option.Effect == answer.NoGain:
 			useless = append(useless, name)
-		case i == g.Next, g.Options[i].Rival:
+		case i == g.Next, g.Options[i].Rival && !d.onlyCause:
 			o.add(a, g, i, true)
 		case room == 0, !d.notes && needsNote: // without its note, the row would mislead
-			if o.hidden++; g.Options[i].Tempting && option.Effect.Gains() && notable == "" {
+			if o.hidden++; g.Options[i].Rival || g.Options[i].Tempting && option.Effect.Gains() && notable == "" {
 				result := "downtime " + textfmt.PartitionMinutes(option.Downtime)
-				if option.Effect != answer.Helps {
+				if g.Options[i].Rival {
+					result += ", for the " + g.NameOf(option.Faults[0])
+				} else if option.Effect != answer.Helps {
 					result += ", " + option.Effect.Label()
 				}
 				notable = ", such as " + name + " (" + result + ")"
