@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -50,4 +51,18 @@ pod.kind = "deployment"`
 	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
 	wantAll(t, screen, "REPRODUCED: slow processing in app", beganWithDeployment)
 	wantNone(t, screen, "callback")
+}
+
+// A stop of over 15 minutes ends one episode of a log, and the timeouts begin in the next.
+func TestAnalyzeLinksPollTimeoutsToAStopOfAnyLength(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, minutes := range []int{14, 20, 90} {
+		head := fmt.Sprintf("duration = \"%dm\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"4/s\" }]", minutes+40)
+		saveLog(t, head, fleetOf("java", 6, "0s", false)+"\nper-record = \"700ms\"\nconfig.enable.auto.commit = false",
+			eventAt("10m", "stop", `who = "app"`)+eventAt(fmt.Sprintf("%dm", 10+minutes), "start", `who = "app"`))
+
+		if screen := screenOf(t, "analyze", "server.log"); strings.Count(screen, "a backlog may have filled the batches") != 1 {
+			t.Errorf("a stop of %d minutes: %s", minutes, screen)
+		}
+	}
 }

@@ -128,7 +128,7 @@ func (d *diagnoser) pollTimeout() findings {
 		e.Cause = who + ". " + log + " has timeouts of other calls in that time, so it probably waited for a database or a service."
 		e.Lines, e.Fixes = slices.Insert(slices.Clone(e.Lines), 0, blocked.Decisive), d.fixesFor(blocked, incident.FaultSlow, false)
 	} else if stop := d.stopBeforeTimeouts(); stop > 0 {
-		e.Cause += " The timeouts began after " + rounded.Duration(stop) + " without members, so a backlog may have filled the batches."
+		e.Cause += " " + afterStop(stop)
 	} else {
 		d.noteSharedStall(&e, f)
 	}

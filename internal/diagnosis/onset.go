@@ -50,13 +50,22 @@ func AsSecondSentence(text, sentence string) string {
 	return first + ". " + sentence + " " + rest
 }
 
-// noteOnset adds the deployment with which an incident began to its cause.
+func afterStop(stop time.Duration) string {
+	return "The timeouts began after " + rounded.Duration(stop) + " without members, so a backlog may have filled the batches."
+}
+
+// noteOnset adds the deployment or the stop with which an incident began to its cause. Either can lie in an earlier episode.
 func noteOnset(in *finding.Incident, g *incident.Group) {
 	lead := in.Findings[0]
 	if !lead.Verdict.Problem() || lead.Rank == 0 {
 		return
 	}
 	onset := SinceDeployment(g, incident.GroupFaults(in.Group.Faults)[lead.Rank-1][0].Symptom)
+	if lead.Verdict == finding.PollTimeout && in.Count == 1 && newDiagnoser(in.Group, incident.Options{}).stopBeforeTimeouts() == 0 {
+		if stop := newDiagnoser(g, incident.Options{}).stopBeforeTimeouts(); stop > 0 {
+			onset = afterStop(stop)
+		}
+	}
 	in.Findings = slices.Clone(in.Findings)
 	in.Findings[0].Cause = AsSecondSentence(lead.Cause, onset)
 }
