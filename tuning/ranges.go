@@ -63,6 +63,7 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		for _, each := range s.fleets(of) {
 			shortest, longest = s.narrowSession(each, &x, shortest, longest)
 		}
+		longest = s.longestSafeSession(ctx, best, f.Plan.Config.SessionTimeout, longest)
 		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
 	}
 	leastPoll := time.Minute
@@ -79,6 +80,22 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 			"The longest in the scenario takes "+remedy.Span(x.Restart.Round(time.Second))+".")
 	}
 	return ranges
+}
+
+// longestSafeSession returns the longest session timeout that evicts no more healthy members in the scenario than the chosen one.
+// A long wait for a member that has exited can use up the timeouts of the others.
+func (s *Search) longestSafeSession(ctx context.Context, best *candidate, chosen, most time.Duration) time.Duration {
+	i := slices.IndexFunc(s.checks(best), func(c safety.Check) bool { return c.Name == safety.WholeScenario })
+	if i < 0 || most <= chosen {
+		return most
+	}
+	for _, d := range slices.Backward(append(roundBetween(chosen+1, most-1), most)) {
+		longer := s.step(best, s.knobs.session, remedy.Span(d)).to
+		if longer == nil || !s.faults.Worse(ctx, s.checks(best)[i].Fault, s.checks(longer)[i].Fault, safety.ScreeningRuns) {
+			return d
+		}
+	}
+	return chosen
 }
 
 // tightSession returns the session timeout that the other commands propose for the longest pause, if the search chose a longer

@@ -3,8 +3,11 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"simulate/internal/testenv"
 )
@@ -213,4 +216,51 @@ func TestAFaultIsNoLongerThanTheRun(t *testing.T) {
 		wantAll(t, screen, says+" from 6m00s to the end of the run")
 		wantNone(t, screen, "2h")
 	}
+}
+
+// saveSlowRevokers saves a group whose revoke callback outlasts the grace period, and which a job joins for 40s at a time.
+func saveSlowRevokers(t *testing.T) {
+	t.Helper()
+	saveApp(t, "duration = \"60m\"\ntopic = [{ name = \"t\", partitions = 16 }]",
+		fleetOf("librdkafka", 4, "5s", false)+"\non-revoke = \"45s\"", rolloutOf("deployment")+`
+[[fleet]]
+name = "job"
+group = "app"
+client = "librdkafka"
+topics = ["t"]
+count = 1
+start.at = "25m"
+`+eventAt("25m40s", "stop", `who = "job"`, `every = "10m"`, "times = 3")+eventAt("35m", "start", `who = "job"`, `every = "10m"`, "times = 2"))
+}
+
+func TestAStuckHeadlineCountsEveryStandstill(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveSlowRevokers(t)
+
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+	match := regexp.MustCompile(`consumed nothing for (\S+) in all \(stuck (\d+) times`).FindStringSubmatch(screen)
+	if match == nil {
+		t.Fatal(screen)
+	}
+	total, _ := time.ParseDuration(match[1])
+	times, _ := strconv.Atoi(match[2])
+	if total < time.Duration(times)*45*time.Second {
+		t.Errorf("each wait stops the group for one callback: %s", screen)
+	}
+}
+
+func TestTheLongestSafeSessionEvictsNoHealthyMember(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveSlowRevokers(t)
+	with := func(session string) string {
+		return flatOutput("run", "app.toml", "--no-verify", "--set", "session.timeout.ms="+session)
+	}
+
+	screen := screenOf(t, "tune", "app.toml")
+	match := regexp.MustCompile(`session.timeout.ms \S+ \S+ to (\S+)`).FindStringSubmatch(screen)
+	if match == nil {
+		t.Fatal(screen)
+	}
+	wantAll(t, with(match[1]), " 0 healthy evictions")
+	wantNone(t, with("5m"), " 0 healthy evictions")
 }

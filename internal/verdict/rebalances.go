@@ -84,8 +84,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 			stopped = o.For() // short rebalances that follow each other are not stuck, but consume nothing either
 		}
 		f.Summary = g.name + " consumed nothing for " + textfmt.Duration(stopped)
-		if isSum := len(fault.Waits) > 1 && stopped > w.For()*3/2; isSum {
-			f.Summary += " in all"
+		if isSum := len(fault.Waits) > 1 && max(stopped, fault.Standstills) > w.For()*3/2; isSum {
+			f.Summary = g.name + " consumed nothing for " + textfmt.Duration(max(stopped, fault.Standstills)) + " in all"
 		}
 	case w.State.Converging() && during != nil && len(g.Stuck) > 1 && 2*during.For() > 3*w.For(): // each member's delay counts apart
 		f.Summary = g.name + " waited " + length + " for one member in a " + textfmt.Duration(during.For()) + " rebalance"
