@@ -218,7 +218,9 @@ func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, chec
 	}
 	set := fmt.Sprintf("%s=%d", liveness.ThresholdKey(f), check.Threshold(rare(d)))
 	instead := answer.Clause(answer.Client{}, answer.TolerantProbe)
-	waitsForService := func(e scenario.Event) bool { return e.Do == scenario.Stall && e.Cause == answer.Dependency && v.actsOn(&e, f) }
+	waitsForService := func(e scenario.Event) bool {
+		return e.Do == scenario.Stall && answer.IsServiceOutage(e.Cause, e.For.Quantile(0.5)) && v.actsOn(&e, f)
+	}
 	switch {
 	case what == aStall && slices.ContainsFunc(v.Events, waitsForService): // a consumer that polls passes the probe as it is
 		instead, set = answer.Clause(answer.Client{}, answer.RepairService)+"; a restart cannot repair another service", ""

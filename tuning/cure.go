@@ -31,7 +31,7 @@ func (s *Search) cure(ctx context.Context, c *candidate, a *safety.Assessment) *
 		}
 		switch next := s.cureCheck(ctx, c, i); {
 		case next == nil || s.objection(ctx, c, next).reason != "":
-		case s.leavesItToProbe(next, i):
+		case s.leavesItToProbe(ctx, next, i):
 			a.ProbeKills = true
 		case s.harmful(ctx, c, next, i):
 			a.PartlyCurable = s.blames(answer.Coordinator) || s.checks(next)[i].Floor && s.fails(ctx, next, i)
@@ -103,7 +103,7 @@ func (s *Search) withMargin(ctx context.Context, c *candidate, i int) *candidate
 		return c
 	}
 	next := s.cureCheck(ctx, c, i)
-	if next == nil || s.objection(ctx, c, next).reason != "" || s.leavesItToProbe(next, i) || s.harmful(ctx, s.present, next, i) {
+	if next == nil || s.objection(ctx, c, next).reason != "" || s.leavesItToProbe(ctx, next, i) || s.harmful(ctx, s.present, next, i) {
 		return c
 	}
 	return next
@@ -240,16 +240,23 @@ func (s *Search) beforeLongerSession(from, to *candidate) *candidate {
 	return cmp.Or(s.step(from, k, s.present.cell.Point[k]).to, from)
 }
 
-// leavesItToProbe reports whether a session timeout only seems to cure a pause, because the liveness probe now kills the
+// leavesItToProbe reports whether a session timeout only seems to cure a fault, because the liveness probe now kills the
 // pod first.
-func (s *Search) leavesItToProbe(c *candidate, i int) bool {
+func (s *Search) leavesItToProbe(ctx context.Context, c *candidate, i int) bool {
 	check := s.checks(c)[i]
 	f, was := s.blamedFleet(check.Scenario), s.blamedFleet(s.present.cell.Loaded.Scenario)
 	session := f.Plan.Config.SessionTimeout
-	return session > was.Plan.Config.SessionTimeout && slices.ContainsFunc(check.Scenario.Events, func(e scenario.Event) bool {
+	if session <= was.Plan.Config.SessionTimeout || f.Pod == nil || f.Pod.Liveness == nil {
+		return false
+	}
+	endsPause := func(e scenario.Event) bool {
 		pause := e.For.Quantile(0.5)
 		return e.Do == scenario.Pause && pause > session && liveness.InPause(f).Restarts(pause)
-	})
+	}
+	runs := func(c *candidate) []impact.Impact {
+		return safety.Impacts(s.faults.Sample(ctx, s.checks(c)[i].Fault, min(check.Runs, safety.ScreeningRuns)))
+	}
+	return slices.ContainsFunc(check.Scenario.Events, endsPause) || impact.KillsInstead(runs(s.present), runs(c))
 }
 
 // blames reports whether a fault is the cause in the scenario's script.
@@ -332,7 +339,7 @@ func (s *Search) cureCheck(ctx context.Context, from *candidate, i int) *candida
 	}
 	passes := func(c *candidate) bool {
 		then := s.checks(c)[i]
-		if s.leavesItToProbe(c, i) && !s.leavesItToProbe(lenient, i) {
+		if s.leavesItToProbe(ctx, c, i) && !s.leavesItToProbe(ctx, lenient, i) {
 			return false
 		}
 		if withMargin {

@@ -264,3 +264,26 @@ func TestTheLongestSafeSessionEvictsNoHealthyMember(t *testing.T) {
 	wantAll(t, with(match[1]), " 0 healthy evictions")
 	wantNone(t, with("5m"), " 0 healthy evictions")
 }
+
+// With a longer session, the probe kills the stalled pods before they expire, so they no longer count as healthy.
+func TestAProbesKillIsNoCureForAnEviction(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 18, rate = \"90/s\" }]", fleetOf("java", 6, "jvm-half-cpu", false)+`
+per-record = "10ms"
+pod = { kind = "deployment", grace = "10s", liveness = { initial-delay = "20s", poll-within = "20s" } }`,
+		eventAt("8m", "stall", `who = "app"`, `for = "80s"`, `every = "100s"`, "times = 3", `cause = "dependency"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "failureThreshold")
+	wantNone(t, screen, "session.timeout.ms=")
+}
+
+func TestAnOptionDoesNotNameASettingThatIsSetAlready(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for state, title := range map[string]string{"true": "a StatefulSet with volumes", "false": ") persistent state"} {
+		saveApp(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 12 }]", fleetOf("streams", 3, "10s", true)+`
+config = { session.timeout.ms = "4m", restore-time = "20s", persistent-state = `+state+" }", rolloutOf("deployment"))
+		wantAll(t, flatOutput("run", "app.toml", "--verbose"), title)
+	}
+}

@@ -127,6 +127,13 @@ func KilledAsHealthy(runs []Impact) []Impact {
 	return runs
 }
 
+// KillsInstead reports whether most of the members that a change spares a healthy eviction are evicted after a probe's kill.
+func KillsInstead(before, after []Impact) bool {
+	spared := HealthyEvictions.Mean(before) - HealthyEvictions.Mean(after)
+	kept := HealthyEvictions.Mean(KilledAsHealthy(before)) - HealthyEvictions.Mean(KilledAsHealthy(after))
+	return Probed.Mean(after) > 0 && spared > 0 && 2*kept < spared
+}
+
 // WithoutOverruns returns runs in which poll timeouts count only if they evict a member.
 func WithoutOverruns(runs []Impact) []Impact {
 	runs = slices.Clone(runs)

@@ -178,7 +178,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {
-			f.Summary = "the liveness probe restarts the paused pod, so no timeout helps; shorten the pause"
+			f.Summary = "the liveness probe restarts the pod, so no timeout helps; shorten the fault"
 		} else if a.Costly && a.AwaitsBrokers() {
 			if f.Summary = "repair the brokers first, then tune without that event"; outranksEvictions(a) {
 				f.Title, f.Summary = fixCause, f.Summary+"; another fault evicts healthy consumers"

@@ -88,6 +88,9 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 	case answer.PersistState:
 		restarts := z.Returned || z.Fault == answer.Deployment
 		p := Proposal{Title: "persistent state", Cost: "The first start with a new volume still restores the state.", changes: persistState}
+		if c.Streams.PersistentState { // only the kind of workload changes
+			p.Title = "a StatefulSet with volumes"
+		}
 		if z.Fault == answer.Deployment && z.SessionExpired && z.StaysOnClose && !z.Static {
 			p.Cost += " Members still exit without leaving, so test static membership next."
 		}

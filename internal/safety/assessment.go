@@ -41,7 +41,7 @@ type Assessment struct {
 	EndsLoop     bool     // the chosen batch size lets rebalances finish that now keep restarting
 	Relaxed      bool     // the chosen liveness probe outlasts faults in which the current one restarts the pod
 	Costly       bool     // a longer timeout would prevent those evictions, but the judge finds it harmful
-	ProbeKills   bool     // the liveness probe restarts a paused pod, whatever the session timeout
+	ProbeKills   bool     // the liveness probe restarts a silent pod, whatever the session timeout
 	Separable    *Option  // a recommended change with a harder rollout, and what the others save without it
 	Doubt        *Doubt   // the first eviction that only a guess causes
 	TooSmall     *Option  // the largest gain that is not worth a change

@@ -122,7 +122,7 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		activity += " Reason: " + textfmt.Short(w.Of.By) + "."
 	case w.Of.Who != blocker.Who || w.Of.Kind == answer.Network && blocker.Because != trace.CauseUnreachable:
 		activity = strings.TrimSpace(g.happened(w.Of) + " " + activity)
-	case w.Of.CutShort > 0 && w.Of.CutShort < w.Until: // the blocker's link has the planned end of the fault
+	case w.Of.CutShort > 0 && (w.Of.CutShort < w.Until || w.Of.Probed): // the blocker's link has the planned end of the fault
 		activity = g.happened(w.Of)
 	}
 	f.Cause = []string{activity, "", g.heartbeatsStopped(w.Stuck) + ending}
