@@ -66,3 +66,18 @@ func TestAnalyzeLinksPollTimeoutsToAStopOfAnyLength(t *testing.T) {
 		}
 	}
 }
+
+// A broker logs the poll timeout of a hung consumer like a shutdown.
+func TestAnalyzeListsAnUnreplacedLeaveBesideAWorseIncident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const leave = "shutdown or slow processing"
+	fleet := fleetOf("java", 6, "10s", false) + "\npod.kind = \"deployment\"\nconfig.group.protocol = \"consumer\""
+	kills := eventAt("5m", "kill", `who = "app-2"`, `every = "150s"`, "times = 4")
+
+	saveLog(t, underLoad(40), fleet, kills+eventAt("20m", "stall", `who = "app-5"`, `for = "2h"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "EVICTION", "Other incidents", leave)
+	wantNone(t, flatOutput("reproduce", "server.log", "--incident", "2", "-o", "leave.toml"), ", or A", ", or B")
+
+	saveLog(t, underLoad(40), fleet, kills+eventAt("25m", "restart", `who = "app-5"`, `down = "5s"`))
+	wantNone(t, screenOf(t, "analyze", "server.log"), leave)
+}

@@ -76,17 +76,21 @@ func firstToExamine(r *reproduce.Reproduction) incident.FaultKind {
 
 // cannotActOn reports whether the gain of a fix under a hypothesis must come from another fault of the same run.
 func cannotActOn(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) bool {
+	// No session expires after a LeaveGroup, whether a shutdown or a poll timeout sent it.
+	left := len(r.Causes) > 1 && firstDetail(r) == incident.NoDetail &&
+		(fault == incident.FaultDeployment || slices.Equal(r.Causes[0].Faults, []incident.FaultKind{incident.FaultDeployment, incident.FaultSlow}))
 	switch answer.FixID(f.ID) {
 	case answer.ShortenBatches, answer.ShortenCallback, answer.FewerRecords:
 		return fault != incident.FaultSlow
 	case answer.CloseOnExit, answer.LeaveOnClose:
-		return fault == incident.FaultPause || fault == incident.FaultNetwork || fault == incident.FaultSlow
+		return fault == incident.FaultPause || fault == incident.FaultNetwork || fault == incident.FaultSlow ||
+			left && f.ID == string(answer.CloseOnExit)
 	case answer.Dynamic: // a silent member keeps its partitions for one session timeout, static or not
 		return fault == incident.FaultPause || fault == incident.FaultNetwork
 	case answer.RaiseSession: // a hung consumer kept its session until its process was killed
 		return fault == incident.FaultSlow && firstDetail(r) == faultdetail.Hung
-	case answer.LowerSession: // no session expires in an ordinary shutdown
-		return fault == incident.FaultDeployment && len(r.Causes) > 1 && firstDetail(r) == incident.NoDetail
+	case answer.LowerSession:
+		return left
 	}
 	return false
 }

@@ -235,7 +235,8 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		all = append(all, "Take a thread dump: a slow revoke callback fits these logs too.")
 	}
 	if try >= 0 && r.Fixes[try].ID == string(answer.CloseOnExit) && firstDetail(r) == incident.DetailStays {
-		all = append(all, "If the application closes its consumer already, time its revoke callback and its last batch against the grace period.")
+		all = append(all, "If the application closes its consumer already, time its revoke callback and its last batch against the "+
+			"grace period, and check that no sidecar stops first.")
 	}
 	if omitsHealthyEviction(r) {
 		all = append(all, "The table takes the other eviction for an exit too. That consumer may have been paused or unreachable.")

@@ -204,6 +204,13 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		in.Findings = restarts
 		all, faults = append(all, in), append(faults, d.leaves)
 	}
+	if lost := d.unexplainedLosses(); lost != nil && verdict.Problem() && !d.explainsLeaves(faults) {
+		e := d.fromFault(&lost[0], false)
+		f := foundAt(lost[0].At, finding.Inconclusive, "lost a member that was not replaced, and the log does not say why", e)
+		in := d.newIncident(d.title(&f[0]), lost[0].At)
+		in.Findings = f
+		all, faults = append(all, in), append(faults, lost)
+	}
 	d.measure(all, faults)
 	if d.moved != nil && all[0].Title != d.moved.Title {
 		in := d.newIncident(d.moved.Title, d.fault(incident.SymptomCoordinator).At)

@@ -72,6 +72,19 @@ func (d *diagnoser) noteHalved(f *finding.Finding) {
 	}
 }
 
+// unexplainedLosses returns the leaves that may be poll timeouts, and around which no member joined. A hung consumer leaves
+// in that way.
+func (d *diagnoser) unexplainedLosses() []incident.Fault {
+	lost := d.faultsThat(func(f *incident.Fault) bool {
+		replaces := func(m incident.Member) bool { return m.Joined >= f.At.Add(-betweenChanges) }
+		return mayBeGraceful(f) && !graceful(f) && f.At != logs.NoTime && !slices.ContainsFunc(d.Fleet, replaces)
+	})
+	if len(lost) == 0 || d.ClientView {
+		return nil
+	}
+	return lost
+}
+
 // allLoggedStopped finds the logs of several processes, each of which left the group for good.
 func (d *diagnoser) allLoggedStopped() findings {
 	left, processes := map[string]logs.Instant{}, map[logs.Place]bool{}
