@@ -203,7 +203,8 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet, x *remedy.E
 }
 
 // keepsStatic reports whether dynamic membership is left untested. A script without a harmful fault lacks the crashes in which
-// static membership pays off.
+// static membership pays off. So does one of slow restarts, in which a longer session keeps the tasks beside their state.
 func (s *Search) keepsStatic(of *scenario.Scenario, f *scenario.Fleet) bool {
-	return f.Static && !remedy.HasRates(of, s.group()) && s.cause == nil
+	restartsWithState := s.cause != nil && s.cause.Advises(answer.RestartSooner) && remedy.HasState(f)
+	return f.Static && !remedy.HasRates(of, s.group()) && (s.cause == nil || restartsWithState)
 }

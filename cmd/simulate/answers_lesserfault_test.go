@@ -287,3 +287,16 @@ config = { session.timeout.ms = "4m", restore-time = "20s", persistent-state = `
 		wantAll(t, flatOutput("run", "app.toml", "--verbose"), title)
 	}
 }
+
+func TestRunAndTuneKeepStatefulMembersThatRestartSlowly(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"45m\"\ntopic = [{ name = \"t\", partitions = 16 }]",
+		fleetOf("streams", 4, "70s", true)+"\nconfig = { num.stream.threads = 2, restore-time = \"90s\" }", rolloutOf("statefulset"))
+
+	for _, command := range []string{"run", "tune"} {
+		screen := screenOf(t, command, "app.toml")
+		wantAll(t, screen, "session.timeout.ms=")
+		wantNone(t, screen, "Remove group.instance.id")
+	}
+}

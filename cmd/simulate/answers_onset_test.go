@@ -78,6 +78,10 @@ func TestAnalyzeListsAnUnreplacedLeaveBesideAWorseIncident(t *testing.T) {
 	wantAll(t, screenOf(t, "analyze", "server.log"), "EVICTION", "Other incidents", leave)
 	wantNone(t, flatOutput("reproduce", "server.log", "--incident", "2", "-o", "leave.toml"), ", or A", ", or B")
 
+	// The return of an evicted member is no replacement.
+	saveLog(t, underLoad(28), fleet, eventAt("5m", "stall", `who = "app-2"`, `for = "2h"`)+eventAt("18m", "drop", `who = "app-4"`, `for = "100s"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "EVICTION", leave)
+
 	saveLog(t, underLoad(40), fleet, kills+eventAt("25m", "restart", `who = "app-5"`, `down = "5s"`))
 	wantNone(t, screenOf(t, "analyze", "server.log"), leave)
 }

@@ -173,7 +173,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	}
 	// A run with assumed settings does not rule the other candidates out.
 	if fault := headlineFault(r); a.Repair != "" && len(r.Hypotheses) > 1 && !firstCauseDecided(r) {
-		a.Repair = "if it was " + fault.Title() + ", " + a.Repair
+		a.Repair = "if it was " + firstDetail(r).Title(fault) + ", " + a.Repair
 	}
 	return a
 }
