@@ -96,7 +96,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{
 			"static membership is no fix for a network fault", `client = "sarama"`,
 			`{ at = "2m", do = "drop", who = "app", for = "25s" }`,
-			"reproduce", `A\) static membership[^)]*depends.*network: .*idle timeouts, or B.*restart: .*, or A`,
+			"reproduce", `A\) static membership[^)]*depends.*network: .*network fault[^.]*, or B.*restart: .*, or A \(needs stable pod names\)`,
 		},
 		{
 			"a crash has a cause to find", "", `{ at = "2m", do = "restart", who = "app-1", graceful = false, down = "10s" }`,

@@ -92,7 +92,7 @@ func TestAVolumeIsOnlyTheFirstStepForStreams(t *testing.T) {
 	saveApp(t, loadedCluster("5/s"), fleetOf("streams-3.9", 4, "15s", false)+"\npod.kind = \"deployment\"\nconfig.restore-time = \"20s\"",
 		eventAt("3m", "rollout", `who = "app"`, `kind = "deployment"`))
 
-	wantAll(t, screenOf(t, "run", "app.toml"), "persistent state", "test static membership next")
+	wantAll(t, screenOf(t, "run", "app.toml"), "a StatefulSet with volumes", "test static membership next")
 	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "start with the Try option", "test static membership next")
 }
 

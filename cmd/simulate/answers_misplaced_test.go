@@ -79,7 +79,7 @@ func TestBacklogOfAStallNeedsSmallerBatches(t *testing.T) {
 	saveLog(t, halfAnHourAt(4), "count = 4\nclient = \"kafka-python-2.0\"\nper-record = \"900ms\"",
 		eventAt("3m", "stall", `who = "app-2"`, `for = "10m"`))
 	wantAll(t, flatOutput("run", "app.toml"), "A) max.poll.records=20", "Try A")
-	wantAll(t, flatOutput("analyze", "server.log"), "0-1 healthy evictions")
+	wantAll(t, flatOutput("analyze", "server.log"), "shutdown or slow processing 00:08:00 ? 0-1")
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "out.toml"), "If slow", "client=kafka-python-2.0")
 }
 

@@ -34,7 +34,7 @@ func TestStaticStreamsInADeploymentNeedsItsState(t *testing.T) {
 per-record = "3ms"
 config = { "session.timeout.ms" = 180000, restore-time = "40s" }`, rolloutOf("deployment"))
 
-	wantAll(t, screenOf(t, "tune", "app.toml"), "Try persistent state")
+	wantAll(t, screenOf(t, "tune", "app.toml"), "Try a StatefulSet with volumes")
 	for _, seed := range []string{"1", "2", "3", "4"} {
 		wantAll(t, screenOf(t, "run", "app.toml", "--seed", seed), "--set-b fleet.app.pod.kind=statefulset")
 	}

@@ -156,7 +156,8 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	p.Cost = "A crash then takes up to " + Span(d) + " to detect" + JoinCost(&z.fleet.Plan, d) + "."
 	if LeaveKey(z.fleet) != "" && !z.Static {
 		p.Cost += " So does each restart, unless you also make this client leave the group on close."
-	} else if retries := MoreRetries(z.fleet); RunsOutOfRetries(z.Subject.Scenario, z.fleet) {
+	} else if retries := MoreRetries(z.fleet); z.Fault != answer.Coordinator && RunsOutOfRetries(z.Subject.Scenario, z.fleet) {
+		// For the crash itself, the retries are an option of their own, and the timeout must not take their credit.
 		p.Title, p.changes = p.Title+", "+RetriesKey+"="+retries, both(p.changes, setting(RetriesKey, retries).changes)
 	} else if retries != "" {
 		p.Cost += " So can a broker crash, unless you also raise retry.retries to " + retries + "."
