@@ -56,9 +56,10 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 // untunedAdvice returns the option that run says to try, unless the search has tested it. It returns nil if there is none.
 // It also replaces the fixes of the cause if the options' runs reject one.
 func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runner.Option {
+	hangs := a.Hangs || a.Cause.Blame.During == answer.Stall || s.blames(answer.Stall) && s.exposure(s.Study.Base.Scenario).Poll.Failure
 	isUntuned := func(id answer.FixID) bool {
 		// The search tests no poll interval for a scripted hang, and no batch below the size that the limits call for.
-		untested := id == answer.LowerPoll && (a.Hangs || a.Cause.Blame.During == answer.Stall) || id == answer.FewerRecords
+		untested := id == answer.LowerPoll && hangs || id == answer.FewerRecords
 		return !a.Applies(id) && (untested || !remedy.IsTuned(answer.Fix{ID: id}))
 	}
 	run, base := s.diagnosed, s.diagnosed.Input

@@ -107,7 +107,8 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
 		beatsTry := try >= 0 && o.Downtime <= advised && 2*o.HealthyEvictions < advice.Options[try].HealthyEvictions
 		onlyHelp := try < 0 && 3*o.Downtime < 2*advised && !slices.ContainsFunc(all, func(o answer.Option) bool { return o.Rival })
-		if forOther && o.Effect == answer.Helps && !o.Removal && (beatsTry || onlyHelp) {
+		endsLoss := advice.Current.Skipped > 0 && o.Skipped+o.Unread == 0 && (try < 0 || advice.Options[try].Skipped > 0)
+		if forOther && o.Effect == answer.Helps && !o.Removal && (beatsTry || onlyHelp || endsLoss) {
 			all[i].Rival, all[i].OtherFault = true, true
 		}
 		if o.Effect.Gains() {

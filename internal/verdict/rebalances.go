@@ -14,6 +14,7 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/assignors"
+	"simulate/sim/clock"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -59,6 +60,21 @@ func (g *group) mostlyEvicts(fault *harm.Fault) bool {
 	return !w.Open && b.HealthyEvictions >= 10*len(fault.Waits) && b.Downtime > 2*mostWaited
 }
 
+// withinRun returns a wait without the scripted ends that lie after the run.
+func withinRun(s metrics.Stuck, end clock.Time) metrics.Stuck {
+	s.Blocked = slices.Clone(s.Blocked)
+	for i := range s.Blocked {
+		chain := slices.Clone(s.Blocked[i].Chain)
+		for j := range chain {
+			if chain[j].Until > end {
+				chain[j].Until = clock.Never
+			}
+		}
+		s.Blocked[i].Chain = chain
+	}
+	return s
+}
+
 func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	if len(fault.Waits) == 0 {
 		return nil
@@ -98,7 +114,7 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	} else if n > 1 {
 		f.Summary += fmt.Sprintf(" (stuck %d times)", n)
 	}
-	stuck := *w.Stuck
+	stuck := withinRun(*w.Stuck, g.report.Summary.To)
 	if g.all(func(f *scenario.Fleet) bool { return f.Plan.Framework() == consumers.KafkaConnect }) {
 		stuck.Clients = []string{g.fleets[0].Plan.Client} // a trace does not tell workers from consumers
 	}
