@@ -296,7 +296,7 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	case stays:
 		instead = "make the consumers leave the group on shutdown first, because a longer session timeout prolongs each restart and scale-down. Then " + instead
 	case abandonsIDs:
-		instead += "; a longer session timeout also needs more retry.retries, or it prolongs the outage after the broker's crash"
+		instead += "; a longer session timeout also prolongs the outage after the broker's crash"
 	case crashes:
 		instead += "; a longer session timeout also prolongs each crash in this scenario"
 	case hangs:

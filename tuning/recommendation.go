@@ -144,6 +144,9 @@ func (s *Search) describeAdvice(best *candidate) {
 	if r.Production.Relaxed {
 		r.Warnings = append(r.Warnings, "With the longer liveness probe, a hung pod restarts later.")
 	}
+	if r.Production.Applies(answer.RaiseRetries) {
+		r.Warnings = slices.Insert(r.Warnings, 0, answer.IdleRetries+".")
+	}
 	const longestRestart = 10 * time.Minute
 	if lost := r.Production.Chosen.Lost; s.planned && lost > longestRestart {
 		r.Warnings = append(r.Warnings, "A static member that does not return, as after a lost node, stops its partitions for "+

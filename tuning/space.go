@@ -157,7 +157,7 @@ func (s *Search) defaultParams() []Param {
 		if key := remedy.LeaveKey(f); key != "" {
 			leave.Key, leave.Paths = key, append(leave.Paths, remedy.Path(f, key))
 		}
-		if remedy.MoreRetries(f) != "" {
+		if remedy.MoreRetries(f) != "" && !remedy.BrokerStaysDown(base, max(time.Minute, f.Plan.Config.SessionTimeout)) {
 			retries.Paths = append(retries.Paths, remedy.Path(f, retries.Key))
 		}
 		if obstacle := remedy.StaticObstacle(base, f); obstacle != "" && !f.Static {

@@ -207,6 +207,25 @@ func TestAKilledStreamsInstanceNeedsStandbysNotClose(t *testing.T) {
 	}
 }
 
+func TestTuneEndsAHangThatMakesJoinsTimeOut(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(40), fleetOf("java", 5, "0s", false)+"\nper-record = \"8ms\"\nconfig.max.poll.interval.ms = \"20m\"",
+		eventAt("9m", "stall", `who = "app-1"`, `for = "2h"`)+eventAt("12m", "scale", `who = "app"`, "to = 6"))
+
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "did not poll from 9m on", "joins timed out meanwhile")
+	wantAll(t, flatOutput("tune", "app.toml"), "Try max.poll.interval.ms=")
+}
+
+func TestTheFirstScreenNamesTheOptionThatSkipsNoRecord(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(25), fleetOf("librdkafka", 6, "0s", false)+"\nconfig.group.protocol = \"consumer\"",
+		eventAt("7m", "partitions", `topic = "t"`, "count = 24")+eventAt("15m", "drop", `who = ["app-2", "app-5"]`, `for = "100s"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "skipped", "auto.offset.reset=earliest")
+}
+
 func TestAFaultIsNoLongerThanTheRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for verb, says := range map[string]string{"stall": "stopped polling", "pause": "was paused", "drop": "could not reach the coordinator"} {

@@ -100,8 +100,8 @@ func TestNoLongerSessionIsPromisedForACoordinatorCrash(t *testing.T) {
 	crash := eventAt("10m", "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, "graceful = false")
 	saveLog(t, halfHour+threeBrokers, fleetOf("kafkajs", 6, "0s", false)+"\nconfig.session.timeout.ms = 10000", crash)
 	screen := screenOf(t, "run", "app.toml")
-	wantAll(t, screen, "A) retries=10", "No gain: session.timeout.ms=45s")
-	wantNone(t, screen, "config.session.timeout.ms", "Raise sessionTimeout")
+	wantAll(t, screen, "No gain: session.timeout.ms=45s")
+	wantNone(t, screen, "config.session.timeout.ms", "Raise sessionTimeout", "retries") // those would wait for the broker
 	wantNone(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "Try A")
-	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Try retries=10", "fewer healthy evictions only in", "prevents some of them, but adds downtime")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Fewer healthy evictions only in", "prevents some of them, but adds downtime")
 }

@@ -294,10 +294,18 @@ func TestInitialDelayCannotCoverALongStart(t *testing.T) {
 func TestKafkajsNeedsRetriesThatOutlastAFailover(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const fix = "Raise retry.retries"
-	crash := eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, `down = "60s"`, "graceful = false")
-	saveApp(t, loadedCluster("60/s"), fleetOf("kafkajs", 4, "0s", false), crash)
-	wantAll(t, screenOf(t, "run", "app.toml"), fix, "--set-b fleet.app.config.retries=10")
+	saveCrash := func(down string) {
+		saveApp(t, loadedCluster("20/s"), fleetOf("kafkajs", 4, "0s", false),
+			eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, `down = "`+down+`"`, "graceful = false"))
+	}
+	saveCrash("15s")
+	wantAll(t, screenOf(t, "run", "app.toml"), fix, "--set-b fleet.app.config.retries=10", "Downtime omits that wait")
 	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify", "--set", "fleet.app.config.retries=10"), fix)
+
+	// The consumers keep retrying the crashed broker, so more retries lower the downtime but triple the lag.
+	saveCrash("2m")
+	wantNone(t, screenOf(t, "run", "app.toml"), "retries")
+	wantNone(t, flatOutput("tune", "app.toml", "-q"), "retries")
 }
 
 func TestStandbysAreNotJudgedOnAGuessedRestoreTime(t *testing.T) {

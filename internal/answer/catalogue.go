@@ -40,7 +40,7 @@ var (
 	MoreHeartbeats   = define("more-heartbeats", "Lower $heartbeat to a third of $session or less", "")
 	LowerRequest     = define("lower-request", "Lower $request to replace a dead connection sooner", "")
 	RaiseRetries     = define("raise-retries", "Raise retry.retries: kafkajs ran out of retries, and restarted without its member ID",
-		"A lasting error then takes longer to crash the consumer")
+		IdleRetries)
 	FewerRecords = define("fewer-records", "Lower $records", "")
 	Cooperative  = define("cooperative", "$cooperative, so that the other members keep consuming", "The switch takes $switch")
 	Static       = define("static-membership", "Set a stable, unique $instance to avoid rebalances on restart",
@@ -225,3 +225,6 @@ func Describe(c Client, ids ...FixID) []Fix {
 	}
 	return fixes
 }
+
+// IdleRetries is the cost of RaiseRetries. A consumer keeps its partitions meanwhile, so no run counts that time.
+const IdleRetries = "With more retries, a broker that stays down stops kafkajs for over 2m. Downtime omits that wait"

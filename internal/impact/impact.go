@@ -439,6 +439,8 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 		return answer.Harmful
 	case stalls.After > 0.5:
 		return answer.NoGain
+	case lag > 0: // records wait longer, so the downtime that it saves is not consumption
+		return answer.TradeOff
 	case (evictions < 0 || sparesPods) && addsDowntime(down, partitions): // in most runs, if not in all
 		return answer.TradeOff
 	case min(downtime, evictions, failures, lag) < 0, min(stuck, rebalances.Trend) < 0 && noMoreDowntime, sparesPods:

@@ -28,6 +28,7 @@ func TestJudge(t *testing.T) {
 		},
 		"few rebalances, more downtime": {evicting, Impact{Downtime: 2 * hour, Rebalances: 2, HealthyEvictions: 1}, answer.TradeOff},
 		"less downtime, more evictions": {evicting, Impact{Rebalances: 12, HealthyEvictions: 2}, answer.Harmful},
+		"less downtime, more lag":       {evicting, Impact{Rebalances: 12, peakLag: 2000, HealthyEvictions: 1}, answer.TradeOff},
 		"five times the lag":            {evicting, Impact{Downtime: hour, Rebalances: 12, peakLag: 2000, HealthyEvictions: 1}, answer.Harmful},
 		"never recovers":                {evicting, Impact{stalled: true}, answer.Harmful},
 		"still loops":                   {Impact{Downtime: hour, stalled: true}, Impact{stalled: true}, answer.NoGain},

@@ -239,7 +239,8 @@ func (x Subject) Case() answer.Case {
 		c.Alone = fault.Kind == answer.Crash && onlyProcess && c.SessionExpired && x.Group.TimeIn[wire.Empty] >= harm.Noticeable
 		c.FixedBatches = f.Plan.PerRecord.Quantile(Extreme) == 0
 		gaveUp := slices.ContainsFunc(fault.Errors, func(e metrics.Failure) bool { return e.Exception == "KafkaJSNumberOfRetriesExceeded" })
-		c.OutOfRetries = gaveUp && fault.Kind == answer.Coordinator && !c.NoSuccessor && fault.Longest() < f.Plan.Config.SessionTimeout
+		c.OutOfRetries = gaveUp && fault.Kind == answer.Coordinator && !c.NoSuccessor && fault.Longest() < f.Plan.Config.SessionTimeout &&
+			!BrokerStaysDown(x.Scenario, f.Plan.Config.SessionTimeout)
 		failsLater := c.ProbedInBatch || probeCheck(f, answer.SlowBatch).Restarts(exposure.Repeated)
 		c.ProbedInBoot = fault.Kind == answer.LivenessProbe && worst.During == "" && probedInBoot(f) && !failsLater
 		costlyChange := fault.Kind.Planned() && fault.Kind != answer.Startup && !fault.Routine

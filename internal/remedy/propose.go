@@ -111,7 +111,9 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		d := roundDown(max(15*time.Second, min(s.StuckAfter, c.RequestTimeout)))
 		return when(len(fault.Waits) > 0 && d < c.RequestTimeout, setting("request.timeout.ms", Span(d)))
 	case answer.RaiseRetries:
-		return setting(RetriesKey, cmp.Or(MoreRetries(z.fleet), strconv.Itoa(c.Retries+5)))
+		p := setting(RetriesKey, cmp.Or(MoreRetries(z.fleet), strconv.Itoa(c.Retries+5)))
+		p.Cost = answer.IdleRetries + "."
+		return p
 	case answer.Cooperative:
 		p, switched := Proposal{Title: Cooperative, changes: cooperate}, *z.fleet
 		switched.Plan.Config.Assignors = []string{Cooperative}

@@ -120,7 +120,7 @@ func preparations(from, to *scenario.Fleet) (steps []string) {
 // otherwise.
 func KeptSession(from, to *scenario.Fleet) string {
 	session := to.Plan.Config.SessionTimeout
-	if !from.Static || to.Static || session <= answer.DefaultSession || session != from.Plan.Config.SessionTimeout {
+	if !from.Static || to.Static || session <= answer.WithMargin(answer.DefaultSession) || session != from.Plan.Config.SessionTimeout {
 		return ""
 	}
 	return "Lower the session timeout to " + Span(answer.DefaultSession) +

@@ -152,15 +152,16 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	if z.Session.Key == GroupSessionKey && z.Session.Value < most && silence+heartbeat < most {
 		d = min(d, most) // this spares a restart of the brokers
 	}
-	p := z.session(d)
+	p, s := z.session(d), z.Subject.Scenario
 	p.Cost = "A crash then takes up to " + Span(d) + " to detect" + JoinCost(&z.fleet.Plan, d) + "."
 	if LeaveKey(z.fleet) != "" && !z.Static {
 		p.Cost += " So does each restart, unless you also make this client leave the group on close."
-	} else if retries := MoreRetries(z.fleet); z.Fault != answer.Coordinator && RunsOutOfRetries(z.Subject.Scenario, z.fleet) {
+	} else if retries := MoreRetries(z.fleet); z.Fault != answer.Coordinator && RunsOutOfRetries(s, z.fleet) && !BrokerStaysDown(s, d) {
 		// For the crash itself, the retries are an option of their own, and the timeout must not take their credit.
 		p.Title, p.changes = p.Title+", "+RetriesKey+"="+retries, both(p.changes, setting(RetriesKey, retries).changes)
+		p.Cost += " " + answer.IdleRetries + "."
 	} else if retries != "" {
-		p.Cost += " So can a broker crash, unless you also raise retry.retries to " + retries + "."
+		p.Cost += " So can a broker crash, unless the broker returns sooner and you also raise retry.retries to " + retries + "."
 	}
 	return p
 }
@@ -179,6 +180,12 @@ func MoreRetries(f *scenario.Fleet) string {
 // waits for their sessions to expire.
 func RunsOutOfRetries(s *scenario.Scenario, f *scenario.Fleet) bool {
 	return MoreRetries(f) != "" && slices.ContainsFunc(s.Events, killsBroker)
+}
+
+// BrokerStaysDown reports whether a crashed broker of the scenario outlasts a session. kafkajs keeps retrying that broker, so more
+// retries then only postpone the restart with which it finds the new coordinator.
+func BrokerStaysDown(s *scenario.Scenario, session time.Duration) bool {
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return killsBroker(e) && e.Down.Quantile(Usual) >= session })
 }
 
 func killsBroker(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }

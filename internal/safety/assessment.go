@@ -226,3 +226,6 @@ func (a *Assessment) HasUntestedLongSession() bool {
 	crashes := a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault == answer.Crash
 	return crashes && a.UndecidedSession != "" && a.Current.Pause > answer.DefaultSession
 }
+
+// UnderstatesFailover reports whether the chosen settings make kafkajs retry for longer, which no outage counts.
+func (a *Assessment) UnderstatesFailover() bool { return a.Applies(answer.RaiseRetries) }

@@ -68,6 +68,8 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		return []string{"The effect does not repeat with other seeds and timing."}
 	case r.Effect.Gains() && r.ID == answer.LowerPoll && !fewer(impact.HealthyEvictions):
 		return append(notes, "It evicts the stalled consumer, and any other that is as slow.")
+	case r.Effect == answer.TradeOff && savesDowntime && impact.LagTrend(impact.Between(before, after), b.Group.Partitions) > 0:
+		return append(notes, "Less downtime, but over twice the peak lag.")
 	case r.Effect == answer.TradeOff && r.ID == answer.RaiseGrace && !fewer(impact.HealthyEvictions):
 		return append(notes, "A pod that closes slowly can still be evicted before it leaves.")
 	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions) && onlyOtherSeeds:

@@ -208,7 +208,9 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		deployment += " (assumed)"
 	}
 	of(deployment, func(l *safety.Limits) string { return inSeconds(l.Deployment) })
-	of("Outage in a coordinator failover", func(l *safety.Limits) string { return inSeconds(l.Failover) })
+	if !a.UnderstatesFailover() {
+		of("Outage in a coordinator failover", func(l *safety.Limits) string { return inSeconds(l.Failover) })
+	}
 	if d := a.Daily; d != nil {
 		add("Downtime "+d.Unit(), round.Tenths(d.Current), round.Tenths(d.Chosen))
 	}
