@@ -218,12 +218,15 @@ func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, chec
 	}
 	set := fmt.Sprintf("%s=%d", liveness.ThresholdKey(f), check.Threshold(rare(d)))
 	instead := answer.Clause(answer.Client{}, answer.TolerantProbe)
-	waitsForService := func(e scenario.Event) bool {
-		return e.Do == scenario.Stall && answer.IsServiceOutage(e.Cause, e.For.Quantile(0.5)) && v.actsOn(&e, f)
+	waitsForService := func(e scenario.Event) bool { return e.Do == scenario.Stall && e.Cause == answer.Dependency }
+	isOutage := func(e scenario.Event) bool {
+		return waitsForService(e) && answer.IsServiceOutage(e.Cause, e.For.Quantile(0.5))
 	}
 	switch {
-	case what == aStall && slices.ContainsFunc(v.Events, waitsForService): // a consumer that polls passes the probe as it is
+	case what == aStall && v.happensTo(f, isOutage): // a consumer that polls passes the probe as it is
 		instead, set = answer.Clause(answer.Client{}, answer.RepairService)+"; a restart cannot repair another service", ""
+	case what == aStall && v.happensTo(f, waitsForService):
+		instead = "relax the probe, because a restart cannot repair another service"
 	case what == aStall: // a probe exists to end a hang
 		instead = answer.Clause(answer.Client{}, answer.RemoveStall) + "; relax the probe only if the stall is slow work"
 	case what == aCallback:

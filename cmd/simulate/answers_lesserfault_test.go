@@ -171,6 +171,20 @@ func TestLintRelaxesNoProbeForAnotherServicesOutage(t *testing.T) {
 	screen := flatOutput("lint", "app.toml")
 	wantAll(t, screen, "liveness-probe-too-strict", "repair the service")
 	wantNone(t, screen, relaxes)
+
+	saveApp(t, underLoad(20), fleet, eventAt("5m", "stall", `who = "app"`, `for = "100s"`, `cause = "dependency"`))
+	wantAll(t, flatOutput("lint", "app.toml"), "relax the probe, because", relaxes)
+}
+
+func TestCooperativeRebalancingIsNotCreditedToOneFault(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 24 }]",
+		fleetOf("sarama", 6, "2s", false)+"\non-assign = \"1s\"\npod.kind = \"deployment\"",
+		eventAt("4m", "pause", `who = "app-3"`, `for = "14s"`, `every = "4m"`, "times = 6")+eventAt("17m30s", "kill", `who = "app-5"`))
+
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "cooperative-sticky", "This softens each rebalance")
+	wantNone(t, screen, "This is for the crash")
 }
 
 // After a broker crash, kafkajs abandons its member ID, and the group waits for that session.

@@ -85,3 +85,13 @@ func TestAnalyzeListsAnUnreplacedLeaveBesideAWorseIncident(t *testing.T) {
 	saveLog(t, underLoad(40), fleet, kills+eventAt("25m", "restart", `who = "app-5"`, `down = "5s"`))
 	wantNone(t, screenOf(t, "analyze", "server.log"), leave)
 }
+
+func TestFailedWritesDoNotCountTheEpochsOfTheStartup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(20), fleetOf("franz-go", 6, "0s", false)+"\nconfig.group.protocol = \"consumer\"",
+		eventAt("12m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "90s"`))
+
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "BROKER ERROR")
+	wantNone(t, screen, "epoch bump")
+}

@@ -204,6 +204,14 @@ func (g *Group) NameOf(fault Fault) string {
 	return fault.Name()
 }
 
+// Purpose says what an option is for that does not act on the verdict's fault.
+func (g *Group) Purpose(id FixID, fault Fault) string {
+	if id == Cooperative { // its gain comes from the rebalances of every fault
+		return "This softens each rebalance, but leaves the cause."
+	}
+	return "This is for the " + g.NameOf(fault) + "."
+}
+
 // Option is how a simulated option relates to the verdict.
 type Option struct {
 	OtherFault bool // it does not act on the verdict's fault

@@ -23,6 +23,9 @@ func define(id FixID, change, cost string) FixID {
 	return id
 }
 
+// IdleRetries is the cost of RaiseRetries. A consumer keeps its partitions meanwhile, so no run counts that time.
+const IdleRetries = "With more retries, a broker that stays down stops kafkajs for over 2m. Downtime omits that wait"
+
 // Timeouts and other client settings.
 var (
 	RaiseSession = define("raise-session", "Raise $session well above the interruption",
@@ -225,6 +228,3 @@ func Describe(c Client, ids ...FixID) []Fix {
 	}
 	return fixes
 }
-
-// IdleRetries is the cost of RaiseRetries. A consumer keeps its partitions meanwhile, so no run counts that time.
-const IdleRetries = "With more retries, a broker that stays down stops kafkajs for over 2m. Downtime omits that wait"

@@ -52,7 +52,10 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 	}
 	for i := range d.Epochs {
-		if nearest, gap := nearestFault(anchors, d.Epochs[i].At); gap <= aftermath {
+		nearest, gap := nearestFault(anchors, d.Epochs[i].At)
+		beforeFailedWrites := nearest == 0 && len(anchors[0]) == 0 && headline.Verdict == finding.BrokerError &&
+			all[0].Starts[0].Sub(d.Epochs[i].At) > aftermath
+		if gap <= aftermath && !beforeFailedWrites {
 			all[nearest].Rebalances++
 		}
 	}

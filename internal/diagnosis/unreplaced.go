@@ -76,7 +76,9 @@ func (d *diagnoser) noteHalved(f *finding.Finding) {
 // in that way.
 func (d *diagnoser) unexplainedLosses() []incident.Fault {
 	lost := d.faultsThat(func(f *incident.Fault) bool {
-		replaces := func(m incident.Member) bool { return m.Joined != logs.NoTime && m.Joined.Sub(f.At).Abs() < betweenChanges }
+		replaces := func(m incident.Member) bool {
+			return m.Joined != logs.NoTime && m.Joined.Sub(f.At).Abs() < betweenChanges
+		}
 		return mayBeGraceful(f) && !graceful(f) && f.At != logs.NoTime && !slices.ContainsFunc(d.Fleet, replaces)
 	})
 	if len(lost) == 0 || d.ClientView {

@@ -96,7 +96,8 @@ func preparations(from, to *scenario.Fleet) (steps []string) {
 			steps = append(steps, "Set config.Version to sarama.V2_3_0_0 or later.")
 		}
 	case from.Static && !to.Static:
-		then, warning := "Each old static member keeps its partitions until its session expires, and can block a rebalance that long.", KeptSession(from, to)
+		then := "Each old static member keeps its partitions until its session expires, and can block a rebalance that long."
+		warning := KeptSession(from, to)
 		if warning == "" && from.Plan.Config.SessionTimeout > answer.DefaultSession && !from.Plan.Config.ConsumerProtocol {
 			then = "Each stopped static member blocks rebalances for up to " + Span(from.Plan.Config.SessionTimeout) +
 				", unless you remove it with Admin.removeMembersFromConsumerGroup."

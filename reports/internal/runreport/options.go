@@ -54,7 +54,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		case room == 0, !d.notes && needsNote: // without its note, the row would mislead
 			if o.hidden++; g.Options[i].Rival || g.Options[i].Tempting && option.Effect.Gains() && notable == "" {
 				result := "downtime " + textfmt.PartitionMinutes(option.Downtime)
-				if g.Options[i].Rival {
+				if g.Options[i].Rival && option.ID != answer.Cooperative {
 					result += ", for the " + g.NameOf(option.Faults[0])
 				} else if option.Effect != answer.Helps {
 					result += ", " + option.Effect.Label()
@@ -107,7 +107,7 @@ func (o *options) add(a *runner.GroupAdvice, g *answer.Group, index int, noted b
 	letter, notes := string(rune('A'+len(o.Table.Rows)-1+o.hidden)), option.Notes
 	row(letter+") "+textfmt.Clean(option.Name), option.Impact, option.Effect)
 	if g.Options[index].OtherFault && option.Effect.Gains() {
-		notes = append([]string{"This is for the " + g.NameOf(option.Faults[0]) + "."}, notes...)
+		notes = append([]string{g.Purpose(option.ID, option.Faults[0])}, notes...)
 	}
 	label := letter + ") "
 	if try {
