@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/liveness"
+	"simulate/internal/remedy"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
@@ -121,6 +122,9 @@ func (v *view) outlastsGrace() {
 			raise, set = raise+" and Spring's shutdown timeouts", ""
 		}
 		fix, length := cure{raise + ", or " + s.advise(shorten), set}, lasts(what, work)
+		if remedy.FollowsLag(f) && shorten == answer.ShortenCallback {
+			fix = cure{instead: s.advise(shorten) + ". A longer grace period can add lag, and so make the autoscaler scale more often"}
+		}
 		if what == aFullBatch {
 			length = "with a backlog, " + length
 			if lower := s.advise(answer.FewerRecords); lower != "" && v.smallerBatchFits(s, f.Pod.Grace-2*revoke) {

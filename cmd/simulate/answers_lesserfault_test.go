@@ -333,3 +333,21 @@ func TestRunAndTuneKeepStatefulMembersThatRestartSlowly(t *testing.T) {
 		wantNone(t, screen, "Remove group.instance.id")
 	}
 }
+
+func TestLintPrintsNoLongerGraceForASlowCallbackUnderAnAutoscaler(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const longer = "--set fleet.app.pod.grace="
+	fleet := fleetOf("franz-go", 4, "3s", false) + `
+per-record = "15ms"
+on-revoke = "20s"
+pod = { kind = "deployment", grace = "10s" }`
+
+	saveApp(t, underLoad(10), fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
+	wantAll(t, flatOutput("lint", "app.toml"), longer)
+
+	saveLog(t, underLoad(10), fleet+"\nautoscaler = { min = 3, max = 12, lag = 300, stabilization = \"30s\" }", "")
+	screen := flatOutput("lint", "app.toml")
+	wantAll(t, screen, "Fix: move slow work out of the rebalance callbacks")
+	wantNone(t, screen, longer)
+	wantAll(t, flatOutput("analyze", "server.log"), "autoscaler")
+}

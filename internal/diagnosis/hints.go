@@ -19,7 +19,7 @@ const (
 	StaticExpiry    = "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
 	ExpiredTogether = "Other members expired at the same time, so check what they share: a node, a zone, the network or a dependency."
 
-	RestartedTogether = "Others expired with it, so outside a deployment check what they share: a process, a node or a probed dependency."
+	RestartedTogether = "Others expired with it, so outside a deployment check what they share: a process, a node, an autoscaler or a probed dependency."
 	SizeSwings        = "The group's size also swings: if an autoscaler starts these rebalances, scale less often or raise its minimum."
 )
 
