@@ -312,13 +312,25 @@ pod = { kind = "deployment", grace = "10s", liveness = { initial-delay = "20s", 
 	wantNone(t, screen, "session.timeout.ms=")
 }
 
-func TestAnOptionDoesNotNameASettingThatIsSetAlready(t *testing.T) {
+func TestAnOptionThatNeedsAStatefulSetSaysSo(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for state, title := range map[string]string{"true": "a StatefulSet with volumes", "false": ") persistent state"} {
+	for kind, title := range map[string]string{"deployment": ") a StatefulSet with volumes", "statefulset": ") persistent state"} {
 		saveApp(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 12 }]", fleetOf("streams", 3, "10s", true)+`
-config = { session.timeout.ms = "4m", restore-time = "20s", persistent-state = `+state+" }", rolloutOf("deployment"))
+config = { session.timeout.ms = "4m", restore-time = "2m", persistent-state = false }`, rolloutOf(kind))
 		wantAll(t, flatOutput("run", "app.toml", "--verbose"), title)
 	}
+}
+
+func TestTheBatchesOfConnectTasksHaveALimit(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "10m"
+topic = [{ name = "s3", partitions = 6 }, { name = "logs", partitions = 12, rate = "12/s" }]
+fleet = [
+  { name = "worker", client = "connect", count = 3, topics = ["s3"], start.every = "500ms" },
+  { name = "sink", tasks-of = "s3", topics = ["logs"], per-record = "1ms" },
+]`)
+	wantAll(t, flatOutput("tune", "app.toml", "--verbose"), "Longest batch survived 4m50s")
 }
 
 func TestRunAndTuneKeepStatefulMembersThatRestartSlowly(t *testing.T) {

@@ -88,7 +88,7 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 	case answer.PersistState:
 		restarts := z.Returned || z.Fault == answer.Deployment
 		p := Proposal{Title: "persistent state", Cost: "The first start with a new volume still restores the state.", changes: persistState}
-		if c.Streams.PersistentState { // only the kind of workload changes
+		if z.Subject.Scenario.IsDeployment(z.fleet) { // the gain can also come from the stable pod names
 			p.Title = "a StatefulSet with volumes"
 		}
 		if z.Fault == answer.Deployment && z.SessionExpired && z.StaysOnClose && !z.Static {

@@ -83,9 +83,13 @@ func Probe(s *scenario.Scenario, group string, kind Kind, length time.Duration) 
 		}
 		return f
 	}
-	events := []scenario.Event{lasting(scenario.Stall, one, length)}
-	unwatched := func(f *scenario.Fleet) bool { return f.Plan.Config.MaxPollInterval == 0 && f.TasksOf == "" }
 	fleets := remedy.Fleets(s, group)
+	var consumers []scenario.Selector // the stall of a Connect worker would leave its tasks running
+	for _, f := range fleets {
+		consumers = append(consumers, scenario.Selector{Kind: scenario.ByAny, Name: f.Name})
+	}
+	events := []scenario.Event{lasting(scenario.Stall, consumers, length)}
+	unwatched := func(f *scenario.Fleet) bool { return f.Plan.Config.MaxPollInterval == 0 && f.TasksOf == "" }
 	// Beside a poll interval, a longer wait would only measure when the coordinator drops the added members.
 	watched := slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return !unwatched(f) })
 	if slices.ContainsFunc(fleets, unwatched) && (!watched || length < kafka.NewMemberTimeout) {
