@@ -336,9 +336,10 @@ func (d *diagnoser) worstStuck() *incident.Stuck {
 	return worst
 }
 
-// dominantStuck is stuck, unless the wait is a short one, which matters less than repeated evictions or poll timeouts.
+// dominantStuck is stuck, unless the wait matters less than a problem that repeats.
 func (d *diagnoser) dominantStuck() findings {
-	if s := d.worstStuck(); s != nil && s.Evident && (d.evictions.count > 1 || d.pollTimeouts.count >= loopCount) {
+	repeats := d.evictions.count > 1 || d.pollTimeouts.count >= loopCount
+	if s := d.worstStuck(); s != nil && (s.Evident && repeats || d.swingsCostMost()) {
 		return nil
 	}
 	return d.stuck()

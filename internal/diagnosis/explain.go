@@ -38,7 +38,7 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 		e.Cause += " " + burst.Text + "."
 	}
 	if d.expiredSinceMigration(f) {
-		e.Cause = strings.Replace(e.Cause, ". ", ". "+sinceMigration+" ", 1)
+		e.Cause = AsSecondSentence(e.Cause, sinceMigration)
 	}
 	if e.Rank > 0 {
 		e.Cause = strings.TrimSpace(e.Cause + " " + UnlikeReturn(d.faults[e.Rank-1], f))

@@ -43,7 +43,7 @@ func (d *diagnoser) dominantRebalances() findings {
 		return d.frequent()
 	}
 	planned := isChange(c.Kind) && (!d.restartLoop || d.scalesAfterLosses())
-	if planned || isProbing(c) {
+	if planned && !d.swingsCostMost() || isProbing(c) {
 		return nil // neither a planned change nor the warm-up that follows outranks a lost member
 	}
 	return d.frequent()

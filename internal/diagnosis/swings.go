@@ -81,6 +81,27 @@ func (d *diagnoser) scalesAfterLosses() bool {
 	return 2*added > len(d.leaves)
 }
 
+// swingsCostMost reports whether the rebalances of a swinging group stop it several times as long as its lost members do.
+func (d *diagnoser) swingsCostMost() bool {
+	const several = 3
+	if d.swings == "" || d.Consumer || isCooperative(d.Group) {
+		return false
+	}
+	losses := d.faultsThat(func(f *incident.Fault) bool { return removal(f) || f.Symptom == incident.SymptomPollTimeout })
+	ofScaling, ofLosses := 0.0, incident.Harm(losses) // in member-seconds
+	for i := range d.Rebalances {
+		r := &d.Rebalances[i]
+		during := func(f incident.Fault) bool { return r.At.Sub(f.At) < aftermath && f.At.Sub(r.Until) < aftermath }
+		stopped := r.For().Seconds() * float64(r.Members)
+		if slices.ContainsFunc(losses, during) || r.For() > d.stuckAfter {
+			ofLosses += stopped
+		} else if !r.IsStartup() {
+			ofScaling += stopped
+		}
+	}
+	return ofScaling > several*ofLosses
+}
+
 // reaction is how soon a lost member is replaced, or an autoscaler adds members for its lag.
 const reaction = 2 * time.Minute
 
@@ -186,10 +207,10 @@ func swings(g *incident.Group) string {
 			}
 		}
 	}
-	cycles, losses := cyclesOf(sizes, leastStep), lossTimes(g)
-	if len(all) == 0 || len(losses) > 0 && !exceedsLosses(cycles, losses) || loopsOnPollTimeouts(g) {
+	if len(all) == 0 || loopsOnPollTimeouts(g) {
 		return ""
 	}
+	cycles := cyclesOf(sizes, leastStep)
 	manySmallSteps := cyclesOf(all, 1) >= loopCount && slices.Max(all)-slices.Min(all[len(all)/2:]) >= leastStep
 	if cycles < leastCycles && manySmallSteps && newestLeave(g) {
 		cycles = cyclesOf(all, 1)
@@ -197,6 +218,9 @@ func swings(g *incident.Group) string {
 		if cycles = cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {
 			return ""
 		}
+	}
+	if !exceedsLosses(cycles, lossTimes(g)) {
+		return ""
 	}
 	for len(all) > 1 && all[0] <= all[1] { // a startup passes through smaller sizes
 		all = all[1:]
@@ -225,12 +249,13 @@ func newestLeave(g *incident.Group) bool {
 	return 10*newest >= 9*left && len(clients) > 1
 }
 
-// loopsOnPollTimeouts reports whether rebalances get stuck, and most leaves have the timing of a poll timeout. An autoscaler can
-// have that timing too, but its rebalances are short.
+// loopsOnPollTimeouts reports whether rebalances often get stuck, and most leaves have the timing of a poll timeout. An
+// autoscaler can have that timing too, but few of its rebalances are long.
 func loopsOnPollTimeouts(g *incident.Group) bool {
 	leaves := count(g.Faults, func(f *incident.Fault) bool { return f.Symptom == incident.SymptomLeft })
 	timed := count(g.Faults, func(f *incident.Fault) bool { return LeftAtPollTimeout(*f) })
-	return len(g.Stuck) > 0 && 4*timed > 3*leaves
+	stuck := count(g.Stuck, func(s *incident.Stuck) bool { return !s.Evident })
+	return stuck > 0 && 10*stuck >= len(g.Rebalances) && 4*timed > 3*leaves
 }
 
 // LeftAtPollTimeout reports whether a poll timeout is the likeliest reason for a leave that gives none.

@@ -70,7 +70,7 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 			fault.Routine, fault.InCallbacks = isRoutine(fault, g, f.scenario), l.callbacks[fault.Kind]
 			for _, o := range fault.Outages {
 				stopped, _ := f.metrics.Unheld(g.Name, o.Since, o.Until)
-				fault.Standstill, fault.Standstills = max(fault.Standstill, stopped), fault.Standstills+stopped
+				fault.LongestStop, fault.TotalStop = max(fault.LongestStop, stopped), fault.TotalStop+stopped
 			}
 		}
 		all[g.Name] = l.ranked()

@@ -95,8 +95,8 @@ type Fault struct {
 	Kind        answer.Fault
 	Occurrences []*Occurrence // the most harmful first
 	Downtime    time.Duration // partition-time
-	Standstill  time.Duration // the most time in one of its outages in which no consumer had a partition
-	Standstills time.Duration // that time in all of its outages
+	LongestStop time.Duration // the most time in one of its outages in which no consumer had a partition
+	TotalStop   time.Duration // that time in all of its outages
 	InCallbacks time.Duration // the partition-time of the short rebalance callbacks that it caused
 	Removals    []Removal
 	Overruns    []metrics.Overrun

@@ -45,13 +45,22 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 	case r.Effect == answer.Helps && r.Shown != nil && b.keepsDowntime(before[:1], after[:1]) && savesDowntime:
 		notes = append(notes, "Its downtime falls only with other seeds and timing.")
 	case r.Effect.Gains() && !savesDowntime && impact.Trend(before, after, impact.Probed) < 0 && was.HealthyEvictions == 0:
-		notes = append(notes, "It avoids the restarts by the probe.")
+		note := "It avoids the restarts by the probe."
+		if impact.LagTrend(impact.Between(before, after), b.Group.Partitions) < 0 {
+			note = "It avoids the restarts by the probe, and most of the lag."
+		}
+		notes = append(notes, note)
 	case r.Effect == answer.Helps && r.Shown != nil && b.savesOnlyAsShown(before, after):
 		note := "Whether it also saves downtime depends on the timing."
 		if halvesDowntime(before[1:], after[1:]) {
 			note = "The size of the gain varies with the timing."
 		}
 		notes = append(notes, note)
+	}
+	if r.Effect.Gains() && r.Shown != nil {
+		if usual := understated(r.Impact, r.Jittered); 20*usual > before[0].Downtime {
+			notes = append(notes, fmt.Sprintf("Other seeds average %.1f partition-minutes with it.", usual.Minutes()))
+		}
 	}
 	if r.Effect.Gains() && r.Shown != nil && keepsHeartbeats(r.ID) && evictsByChance(before[0], after[0]) {
 		notes = append(notes, "Its extra eviction is chance: a pause or network drop can expire a session with or without it.")

@@ -201,11 +201,15 @@ func (b *Bench) Understated(ctx context.Context, shown impact.Impact) (time.Dura
 	if err != nil {
 		return 0, err
 	}
-	usual := time.Duration(impact.Downtime(b.Group.Partitions).Mean(runs) * float64(time.Second))
+	return understated(shown, runs), nil
+}
+
+func understated(shown impact.Impact, others []impact.Impact) time.Duration {
+	usual := time.Duration(impact.Downtime(0).Mean(others) * float64(time.Second))
 	if usual < 4*shown.Downtime+time.Minute {
-		return 0, nil
+		return 0
 	}
-	return usual, nil
+	return usual
 }
 
 func (b *Bench) judge(p *remedy.Proposal, before, after []impact.Impact) answer.Effect {

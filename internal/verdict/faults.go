@@ -42,8 +42,12 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if crashLoop != nil && refusedAfterCrashes(fault) { // those errors end with the loop
 		failed, crashLoop = crashLoop, failed
 	}
+	lost, outage := g.evicted(fault, false), g.outage(fault)
+	if lost != nil && outage != nil && g.lossesCostLittle(fault) {
+		lost, outage = outage, lost
+	}
 	symptoms := found(failed, g.skippedNew(fault), g.pollLoop(fault), g.probeLoop(fault), crashLoop, first, second,
-		g.evicted(fault, false), g.coordinatorMoved(fault), frequent, g.outage(fault), g.probeRestart(fault))
+		lost, g.coordinatorMoved(fault), frequent, outage, g.probeRestart(fault))
 	showsInErrors := fault.Kind == answer.ClientError || fault.Kind == answer.DuplicateID
 	if errors := found(g.threw(fault)); showsInErrors && len(fault.Failures) == 0 {
 		symptoms = append(errors, symptoms...)

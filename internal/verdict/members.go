@@ -195,6 +195,18 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 	return f
 }
 
+// lossesCostLittle reports whether the stopped members that a fault kept from leaving explain at most a tenth of its downtime.
+func (g *group) lossesCostLittle(fault *harm.Fault) bool {
+	var waited time.Duration
+	for _, r := range fault.Removals {
+		if !r.Stranded {
+			return false
+		}
+		waited += r.At.Sub(r.Heard)
+	}
+	return 10*waited*time.Duration(g.Partitions) < fault.Downtime
+}
+
 // leaveDeadline completes "could not leave".
 func leaveDeadline(r *harm.Removal) string {
 	if r.Killed {

@@ -95,14 +95,15 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	case w.State == wire.Dead:
 		f.Title, f.Summary, f.Brief = "COORDINATOR UNAVAILABLE", g.name+" had no coordinator for "+length, "no coordinator for "+length
 	case w.Stopped > w.For()/2, fault.Kind == answer.OffsetsWrites && g.longStandstill(fault) > 2*w.For():
-		stopped, o := max(w.Stopped, fault.Standstill), g.worstOutage(fault)
+		stopped, o := max(w.Stopped, fault.LongestStop), g.worstOutage(fault)
 		if g.stopsGroup(o) && o.For() > 2*stopped {
 			stopped = o.For() // short rebalances that follow each other are not stuck, but consume nothing either
 		}
-		f.Summary = g.name + " consumed nothing for " + textfmt.Duration(stopped)
-		if isSum := len(fault.Waits) > 1 && max(stopped, fault.Standstills) > w.For()*3/2; isSum {
-			f.Summary = g.name + " consumed nothing for " + textfmt.Duration(max(stopped, fault.Standstills)) + " in all"
+		duration := textfmt.Duration(stopped)
+		if total := max(stopped, fault.TotalStop); len(fault.Waits) > 1 && total > w.For()*3/2 {
+			duration = textfmt.Duration(total) + " in all"
 		}
+		f.Summary = g.name + " consumed nothing for " + duration
 	case w.State.Converging() && during != nil && len(g.Stuck) > 1 && 2*during.For() > 3*w.For(): // each member's delay counts apart
 		f.Summary = g.name + " waited " + length + " for one member in a " + textfmt.Duration(during.For()) + " rebalance"
 	}
