@@ -29,21 +29,38 @@ const (
 type Rollout struct {
 	Effort Effort
 	Steps  []string // the first says how to restart
+
+	stopping   []string // the clients that need a full stop
+	othersRoll bool     // another client becomes cooperative while it runs
 }
 
 // Add includes the change of a fleet.
 func (r *Rollout) Add(from, to *scenario.Fleet) {
-	switch step, effort := Restarts(from, to); {
+	step, effort := Restarts(from, to)
+	switch {
 	case r.Steps == nil:
 		r.Steps, r.Effort = []string{step}, effort
 	case effort > r.Effort || r.Steps[0] == OneRestart+".":
 		r.Steps[0], r.Effort = step, effort
+	}
+	if name := Profile(to).Name; effort == FullStop && !slices.Contains(r.stopping, name) {
+		r.stopping = append(r.stopping, name)
+	} else if effort != FullStop && becomesCooperative(from, to) {
+		r.othersRoll = true
+	}
+	if r.stopping != nil && r.othersRoll {
+		r.Steps[0] = "Stop all " + strings.Join(r.stopping, " and ") + " consumers, then start them with the new settings. " +
+			"The others must list both assignors by then, and get a rolling restart afterwards."
 	}
 	for _, step := range preparations(from, to) {
 		if !slices.Contains(r.Steps, step) {
 			r.Steps = append(r.Steps, step)
 		}
 	}
+}
+
+func becomesCooperative(from, to *scenario.Fleet) bool {
+	return assignors.Cooperative(to.Plan.Config.Assignors) && !assignors.Cooperative(from.Plan.Config.Assignors)
 }
 
 // Restarts says how a running fleet gets from one configuration to another.
