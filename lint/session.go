@@ -161,7 +161,10 @@ func (v *view) outlastsSession(e *scenario.Event, path, what string, isolated bo
 		}
 		enough := max(v.sessionFor(&f.Plan, rare(e.For)), remedy.SessionForDrop(f.Fleet, e, rare(e.For)))
 		fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough)+", which also delays each failover", f.sessionKey, enough)
+		rareHeartbeats := !c.ConsumerProtocol && 3*c.HeartbeatInterval > c.SessionTimeout
 		switch probe := liveness.InPause(f.Fleet); {
+		case !cut && rareHeartbeats && answer.Covering(rare(e.For), answer.DefaultHeartbeat) <= c.SessionTimeout:
+			fix = cure{instead: "lower the heartbeat interval to " + in(answer.DefaultHeartbeat) + "; the session timeout is then long enough"}
 		case cut && f.Plan.Client == "kafka-go":
 			fix = cure{instead: "shorten the outage: kafka-go gives up its member ID when it cannot reconnect, whatever the session timeout"}
 		case cut && answer.IsOutage(rare(e.For), c.HeartbeatInterval):
