@@ -91,7 +91,7 @@ func (s *Search) longestSafeSession(ctx context.Context, best *candidate, chosen
 	}
 	for _, d := range slices.Backward(append(roundBetween(chosen+1, most-1), most)) {
 		longer := s.step(best, s.knobs.session, remedy.Span(d)).to
-		if longer == nil || !s.faults.Worse(ctx, s.checks(best)[i].Fault, s.checks(longer)[i].Fault, safety.ScreeningRuns) {
+		if longer != nil && !s.faults.Worse(ctx, s.checks(best)[i].Fault, s.checks(longer)[i].Fault, safety.ScreeningRuns) {
 			return d
 		}
 	}

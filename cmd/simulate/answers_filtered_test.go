@@ -39,7 +39,7 @@ func TestAFilteredLogClearsChangesThatItShowsInFull(t *testing.T) {
 			eventAt("4m", "rolling-restart", `who = "app"`, `down = "10s"`, `gap = "20s"`))
 		keepPhases(t)
 		wantAll(t, screenOf(t, "analyze", "server.log"), "NO PROBLEM")
-		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "(routine, no fault)")
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "(looks routine)")
 	}
 }
 

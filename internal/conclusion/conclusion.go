@@ -36,6 +36,9 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	a.OnlyBlocker = r.Blocker != nil && len(r.Current) == 0
 	if a.OnlyBlocker && firstDetail(r) == incident.DetailAutoscaled {
 		a.Besides = r.Causes[0].Evidence + " Fix: " + sizeRepair(r) + "."
+	} else if i := slices.IndexFunc(r.Causes, mayBeUnrelatedPause); a.OnlyBlocker && i >= 0 {
+		first, _, _ := strings.Cut(strings.TrimSuffix(r.Causes[i].Evidence, "."), ". ")
+		a.Besides = first + ". That may have another cause: simulate analyze lists the candidates."
 	}
 	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
 	a.LacksLines = hasDetail(r, faultdetail.Filtered)
@@ -45,6 +48,10 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Assume = string(firstToExamine(r))
 	}
 	return a
+}
+
+func mayBeUnrelatedPause(c reproduce.Cause) bool {
+	return c.Detail == incident.NoDetail && slices.Index(c.Faults, incident.FaultPause) == 0
 }
 
 func decide(r *reproduce.Reproduction) answer.Incident {

@@ -432,6 +432,8 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 		return answer.Helps
 	case progress > 0 && stalls.After <= 0.5: // a group that makes no progress has little downtime to compare
 		return answer.Helps
+	case trend(Probed) < 0 && lag < 0: // the downtime is that of the members that can now join
+		return answer.Helps
 	case downtime > 0 && (failures < 0 || lag < 0 || paysForACrash || sparesPods || wait <= 0 && (evictions < 0 || halvesRebalances)),
 		downtime > 0 && endsEvictionLoop:
 		return answer.TradeOff

@@ -328,6 +328,9 @@ func cure(t *tuning.Tune) string {
 	case a.OnlyOverruns:
 		return "no more poll timeouts"
 	case len(a.Cured) > 0 && !slices.ContainsFunc(a.Incurable, beyondFloor):
+		if slices.Contains(a.Current.FailsFloor, a.Cured[0]) && a.Cause != nil { // the cause below is another fault
+			return "no more healthy evictions in " + a.Cured[0] + " (safety floor)"
+		}
 		return "no more healthy evictions in " + a.Cured[0]
 	case scriptEvicts && after >= 1 && before-after >= max(0.75, before/4):
 		return fmt.Sprintf("fewer healthy evictions (%.0f instead of %.0f)", after, before)

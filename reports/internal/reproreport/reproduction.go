@@ -154,7 +154,7 @@ func headline(r *reproduce.Reproduction, a *answer.Incident) string {
 	if r.Routine && (r.EpochsOnly || a.LacksLines) {
 		what += " (no fault logged)"
 	} else if r.Routine {
-		what += " (routine, no fault)"
+		what += " (looks routine)"
 	}
 	if r.Blocker != nil {
 		what = group + " " + r.Blocker.Summary

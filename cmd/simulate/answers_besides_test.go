@@ -1,0 +1,56 @@
+package main
+
+import (
+	"testing"
+)
+
+func TestAProbeThatLetsPodsBootHelpsAGroupThatFallsBehind(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 18, rate = \"450/s\" }]", `client = "spring"
+count = 6
+per-record = "10ms"
+boot = { min = "35s", max = "75s" }
+pod = { kind = "deployment", liveness.initial-delay = "20s" }`, eventAt("15m", "restart", `who = ["app-2", "app-5"]`, `down = "10s"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "PROBE TOO EARLY", "Try A")
+}
+
+func TestReproduceMentionsEvictionsBesideFailedWrites(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const head = "duration = \"25m\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 20 }]"
+	writes := eventAt("18m", "slow-append", `append = "8s"`, `for = "90s"`) + eventAt("18m15s", "scale", `who = "app"`, "to = 6")
+
+	saveLog(t, head, fleetOf("sarama", 5, "0s", false), writes)
+	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "writes.toml"), "another cause")
+
+	saveLog(t, head, fleetOf("sarama", 5, "0s", false), writes+eventAt("5m", "pause", `who = "app-2"`, `for = "14s"`))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "both.toml"), "failed writes", "app-2 was evicted", "another cause")
+}
+
+func TestLintBlamesRareHeartbeatsForAShortPause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(20), fleetOf("java", 4, "0s", false)+"\nconfig = { session.timeout.ms = 30000, heartbeat.interval.ms = 25000 }",
+		eventAt("5m", "pause", `who = "app-2"`, `for = "8s"`))
+
+	screen := flatOutput("lint", "app.toml")
+	wantAll(t, screen, "session-shorter-than-outage", "lower the heartbeat interval to 3s")
+	wantNone(t, flatOutput("lint", "app.toml", "--set", "heartbeat.interval.ms=3s"), "session-shorter-than-outage")
+}
+
+// The test follows the printed steps, and no consumer may fail in them.
+func TestOnlyTheClientsThatCannotMixAssignorsStop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const cooperative = `config.partition.assignment.strategy = "cooperative-sticky"`
+	const script = "[[fleet]]\nname = \"script\"\ngroup = \"app\"\nclient = \"kafka-python\"\ntopics = [\"t\"]\ncount = 2\n"
+	blocked := eventAt("8m", "stall", `who = "script-1"`, `for = "8m"`) + eventAt("9m", "scale", `who = "app"`, "to = 5")
+
+	saveApp(t, underLoad(25), fleetOf("java", 4, "0s", false), script+blocked)
+	screen := screenOf(t, "run", "app.toml", "--verbose")
+	wantAll(t, screen, "Stop all kafka-python consumers")
+	wantNone(t, screen, "Full stop")
+
+	saveApp(t, underLoad(15), fleetOf("java", 4, "0s", false), script+
+		eventAt("3m", "restart", `who = "script"`, `down = "20s"`, cooperative)+
+		eventAt("6m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "20s"`, cooperative))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "OK")
+}
