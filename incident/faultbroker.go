@@ -32,6 +32,7 @@ type classifier struct {
 	clients   []*clientLog
 	logOf     map[wire.MemberID]*clientLog
 	added     map[wire.MemberID]int // the clue with which a member joined
+	inherited map[wire.MemberID]int // for a static member without such a clue, that of the member that it replaced
 	newcomers map[string][]int      // by client ID, the joins that are not yet a successor
 	reasons   map[wire.MemberID]string
 	removed   map[wire.MemberID]bool
@@ -48,7 +49,7 @@ func classify(all []clue, clients []*clientLog, members int, filtered bool) *cla
 	c := &classifier{
 		clues: all, clients: clients, logOf: map[wire.MemberID]*clientLog{}, added: map[wire.MemberID]int{}, newcomers: map[string][]int{},
 		reasons: map[wire.MemberID]string{}, removed: map[wire.MemberID]bool{}, fenced: map[wire.MemberID]bool{},
-		completed: -1, preparing: -1, loaded: -1, filtered: filtered,
+		inherited: map[wire.MemberID]int{}, completed: -1, preparing: -1, loaded: -1, filtered: filtered,
 	}
 	c.index()
 	empty := false
@@ -106,6 +107,7 @@ func (c *classifier) followsUnloggedEnd(i int) bool {
 
 func (c *classifier) index() {
 	completed := map[int32]logs.Instant{}
+	replaced := map[string]int{} // by instance ID, the join of the last member that was replaced
 	for i, e := range c.clues {
 		c.reasoned = c.reasoned || e.text != ""
 		// Of the maintained libraries, only kafka-go joins without first asking for a member ID (KIP-394).
@@ -118,6 +120,14 @@ func (c *classifier) index() {
 		case e.member == "":
 		case e.kind == logs.Fenced:
 			c.fenced[e.member] = true
+		case e.kind == logs.StaticReplaced:
+			if join, ok := c.added[e.member]; ok {
+				replaced[e.name] = join
+			}
+		case e.kind == logs.MemberFailed:
+			if join, ok := replaced[ClientOf(e.member)]; ok {
+				c.inherited[e.member] = join
+			}
 		case e.kind == logs.MemberAdded, e.kind == logs.Preparing && e.reason == trace.MemberJoined:
 			if _, known := c.added[e.member]; !known {
 				c.added[e.member] = i
@@ -239,6 +249,9 @@ func (c *classifier) endsJoinPhase(i int) bool {
 // waitsToJoin reports whether a member joined in the current join phase. If it times out, another member is to blame.
 func (c *classifier) waitsToJoin(member wire.MemberID) bool {
 	added, ok := c.added[member]
+	if !ok {
+		added, ok = c.inherited[member]
+	}
 	return ok && added > c.completed && c.preparing > c.completed && added >= c.preparing-1 && c.loaded < added
 }
 

@@ -43,7 +43,7 @@ func noteRetired(all []Fault, joined map[string]logs.Instant) {
 			f.Detail = DetailRenamed
 			f.Evidence += " Its instance ID did not return, and new ones joined."
 		case static && untraced:
-			f.Detail, f.Also = DetailRetired, []FaultKind{FaultDeployment}
+			f.Detail, f.Also = DetailRetired, []FaultKind{FaultDeployment, FaultSlow} // a poll timeout stops its heartbeats
 		case stopped:
 			f.Detail = DetailRetired
 			f.Evidence += " Its instance ID did not return in this log."

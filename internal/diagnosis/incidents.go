@@ -172,7 +172,9 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		if d.isLesserSwings(&f) {
 			faults[i] = append(faults[i], d.scalings()...)
 		}
-		if f.Rank > 0 && !slices.ContainsFunc(faults[i], func(o incident.Fault) bool { return d.rank(&o) == f.Rank }) {
+		countedElsewhere := f.Verdict == finding.Frequent &&
+			slices.ContainsFunc(d.findings, func(o finding.Finding) bool { return o.Rank == f.Rank && d.ownCause(&o) })
+		if f.Rank > 0 && !countedElsewhere && !slices.ContainsFunc(faults[i], func(o incident.Fault) bool { return d.rank(&o) == f.Rank }) {
 			faults[i] = append(faults[i], d.faults[f.Rank-1]...)
 		}
 	}
