@@ -94,6 +94,7 @@ var (
 	LongerStartupProbe = define("longer-startup-probe",
 		"Raise failureThreshold (pod.startup.failures) until the probe allows for the slowest boot", "")
 	Stabilize         = define("stabilize-autoscaler", "Scale less often, with a longer stabilization window", "Spare pods run for longer")
+	DelayScaleUp      = define("delay-scale-up", "Give the autoscaler a scale-up window that outlasts the lag of a rebalance", "")
 	RaiseMinimum      = define("raise-min-replicas", "Raise the autoscaler's minimum, so that it carries the steady load", "")
 	RaiseMaximum      = define("raise-max-replicas", "Process records faster, or raise the autoscaler's maximum", "")
 	KeepOnePod        = define("keep-one-pod", "Keep one pod running, or make the autoscaler's cooldown outlast the gaps between records", "")

@@ -52,6 +52,7 @@ type Case struct {
 	ProbedInBatch    bool  // a liveness probe failed during an ordinary batch
 	ProbedInBoot     bool  // it failed before the process had booted, and ordinary batches pass it
 	HoldsPlace       bool  // a crashed static member kept its partitions for longer than the default session timeout
+	ScalesOnOwnLag   bool  // the lag from the callbacks of one rebalance makes the autoscaler add consumers
 	LowLagThreshold  bool  // the records between two commits alone make the autoscaler add consumers
 	Autoscaled       bool
 	Reverses         bool // the autoscaler added consumers soon after it had removed some
@@ -149,6 +150,7 @@ func (c Case) faultFixes() []FixID {
 		onlyStaleMembers := c.Static && c.SessionExpired && !c.Reverses
 		add(c.ScalesBelowLoad, RaiseMinimum)
 		add(c.LowLagThreshold, RaiseLagThreshold)
+		add(c.ScalesOnOwnLag, DelayScaleUp)
 		add(c.Autoscaled && !onlyStaleMembers, Stabilize)
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)
 		add(c.Renamed && (c.RandomID || c.NewID), NamedInstance)

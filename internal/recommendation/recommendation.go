@@ -83,7 +83,7 @@ var otherSettings = []answer.FixID{
 	answer.RaiseMinimum, answer.UniqueInstance, answer.StableTopics, answer.UnsubscribeFirst, answer.SubscribeByName,
 	answer.LowerTasksDelay, answer.SecondConsumer, answer.RaiseLagThreshold, answer.RestartApart, answer.Replay,
 	answer.FixMemory, answer.FixError, answer.RepairService, answer.FinishListener, answer.RaiseRetries, answer.KeepRunning,
-	answer.AwaitJoin, answer.KeepOnePod,
+	answer.AwaitJoin, answer.KeepOnePod, answer.DelayScaleUp,
 }
 
 // needsOtherSetting reports whether the cause has such a fix, or is a liveness probe that the search has left alone.

@@ -93,13 +93,38 @@ func (z *sizer) raiseMinimum() Proposal {
 	}
 	p := autoscalerKey("min", strconv.Itoa(replicas), cost, isAutoscaled)
 	// A scenario without a deployment has no rebalance left that would show this.
-	perSecond, _ := Traffic(z.Subject.Scenario, z.Subject.Group.Name)
-	stopsAll := !z.fleet.Plan.Config.ConsumerProtocol && !assignors.Cooperative(z.fleet.Plan.Config.Assignors)
-	a, lag := z.fleet.Autoscaler, perSecond*CallbackTime(z.fleet).Seconds()
-	if FollowsLag(z.fleet) && stopsAll && replicas < a.Max && lag > float64(2*a.Lag*replicas) { // it would double the replicas
+	if z.Subject.callbacksDouble(z.fleet, replicas) {
 		p.Undecided = "The callbacks of one rebalance build enough lag to start the scaling again, as in any deployment."
 	}
 	return p
+}
+
+// callbacksDouble reports whether the lag from the callbacks of one eager rebalance makes an autoscaler double some replicas.
+func (x Subject) callbacksDouble(f *scenario.Fleet, replicas int) bool {
+	perSecond, _ := Traffic(x.Scenario, x.Group.Name)
+	stopsAll := !f.Plan.Config.ConsumerProtocol && !assignors.Cooperative(f.Plan.Config.Assignors)
+	lag := perSecond * CallbackTime(f).Seconds()
+	return FollowsLag(f) && stopsAll && replicas < f.Autoscaler.Max && lag > float64(2*f.Autoscaler.Lag*replicas)
+}
+
+// scaleUpWindow returns a time in which the autoscaler's minimum works off the lag of a restart, which takes two rebalances.
+// It returns 0 if that lag adds few replicas, if the minimum catches up too slowly, or if the autoscaler waits that long already.
+func (x Subject) scaleUpWindow() time.Duration {
+	const shortest, longest = time.Minute, 5 * time.Minute
+	f := x.Fleet()
+	if f == nil || f.Autoscaler == nil {
+		return 0
+	}
+	replicas := max(1, f.Autoscaler.Min)
+	spare := 1 - SteadyLoad(x.Scenario, f, replicas*f.Plan.Consumers())
+	if !x.callbacksDouble(f, replicas) || 2*CallbackTime(f).Seconds() > spare*longest.Seconds() {
+		return 0
+	}
+	window := answer.RoundUp(max(shortest, time.Duration(2*float64(CallbackTime(f))/spare)))
+	if window <= f.Autoscaler.ScaleUpStabilization {
+		return 0
+	}
+	return window
 }
 
 func (z *sizer) stabilize() Proposal {

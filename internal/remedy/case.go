@@ -185,6 +185,7 @@ func (x Subject) Case() answer.Case {
 	if fault.Kind == answer.SlowCallback && worst.Verb == "" { // a scripted callback is nothing to wait for
 		c.GraceExpired = slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Killed })
 	}
+	c.ScalesOnOwnLag = c.Autoscaled && x.scaleUpWindow() > 0
 	c.LowLagThreshold, c.Reverses = c.Autoscaled && x.LagThreshold() > 0, c.Autoscaled && x.longestDip() > 0
 	c.OnlyWakes = c.Autoscaled && x.onlyWakes()
 	c.ProbedInBatch = slices.ContainsFunc(fault.Occurrences, (*harm.Occurrence).ProbedInBatch)

@@ -187,6 +187,11 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return z.delayProbe()
 	case answer.Stabilize:
 		return z.stabilize()
+	case answer.DelayScaleUp:
+		window := z.Subject.scaleUpWindow()
+		p := autoscalerKey("scale-up-stabilization", Span(window), "A real backlog then adds replicas later.", FollowsLag)
+		p.Title = "scale-up window of " + Span(window)
+		return when(window > 0, p)
 	case answer.RaiseLagThreshold:
 		return autoscalerKey("lag", strconv.Itoa(z.Subject.LagThreshold()), "A real backlog then adds replicas later.", FollowsLag)
 	case answer.KeepOnePod:

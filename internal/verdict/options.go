@@ -75,7 +75,7 @@ func (g *group) noteTrigger(a *answer.Group, advice *runner.GroupAdvice) {
 		left, evictions, flapsMore = min(left, try.Downtime), try.HealthyEvictions, 2*try.Rebalances > 3*advice.Current.Rebalances
 	}
 	i := slices.IndexFunc(advice.Options, func(o runner.Option) bool {
-		endsScaling := o.ID == answer.RaiseMinimum || o.ID == answer.Stabilize
+		endsScaling := o.ID == answer.RaiseMinimum || o.ID == answer.Stabilize || o.ID == answer.DelayScaleUp
 		outdoes := 2*o.Downtime < left || flapsMore && o.Downtime <= left
 		return endsScaling && o.Effect == answer.Helps && outdoes && o.HealthyEvictions <= evictions
 	})
