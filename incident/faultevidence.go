@@ -283,6 +283,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteOpenJoin(all)
 	c.noteHiddenEvictions(all, g.course.assignments == assignmentsLogged)
 	all = c.noteAbsences(all)
+	noteWorkAfterAssignment(all, rounds)
 	brokerSaw := len(all) > 0
 	brokerSawWait := slices.ContainsFunc(all, func(f Fault) bool { return f.Symptom <= SymptomLateJoin })
 	var runs []*run

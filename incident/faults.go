@@ -112,6 +112,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "slow handler"
 	case k == FaultSlow && d == faultdetail.OnAssign:
 		return "slow assign callback"
+	case k == FaultSlow && d == faultdetail.AfterAssignment:
+		return "slow assign callback or first batch"
 	case k == FaultSlow && d == faultdetail.BackOff:
 		return "slow processing or back-off"
 	case d == faultdetail.RareHeartbeats:

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
 	"simulate/internal/kafka"
+	"simulate/internal/stable"
 )
 
 // noteRebalanceWork adds the rebalance's own work as a candidate for a member that fell silent in it and returned. A leader
@@ -84,4 +86,46 @@ func owedAssignment(f *Fault, rebalances []round) (owed bool) {
 		owed = r.Assigned == logs.NoTime && (waited || neverSynced)
 	}
 	return owed && leads
+}
+
+// noteWorkAfterAssignment explains join phases that end the same time after the previous assignment, however late they begin.
+// A long heartbeat interval and steadily long batches do that too, but they also delay the rebalances that begin later.
+func noteWorkAfterAssignment(all []Fault, rebalances []round) {
+	var waits []*Fault
+	for i := range all {
+		if f := &all[i]; f.unnamedWait() && f.Since != logs.NoTime && !slices.Contains(f.Kinds, FaultCrash) {
+			waits = append(waits, f)
+		}
+	}
+	if len(waits) < leastLoop {
+		return
+	}
+	busy := func(f *Fault) time.Duration { return elapsed(f.Since, f.Until) }
+	stable.Sort(waits, func(a, b *Fault) int { return cmp.Compare(busy(a), busy(b)) })
+	work, total := busy(waits[len(waits)/2]), len(waits)
+	tolerance := max(prompt, work/20)
+	waits = slices.DeleteFunc(waits, func(f *Fault) bool { return (busy(f) - work).Abs() > tolerance })
+	shortest, longest := work, time.Duration(0)
+	for _, f := range waits {
+		shortest, longest = min(shortest, elapsed(f.At, f.Until)), max(longest, elapsed(f.At, f.Until))
+	}
+	mostAgree := len(waits) >= leastLoop && 4*len(waits) >= 3*total
+	if !mostAgree || longest-shortest <= 2*tolerance || quickAfter(rebalances, work) < leastLoop {
+		return
+	}
+	for _, f := range waits {
+		f.Detail, f.Also, f.Evidence = faultdetail.AfterAssignment, nil, ""
+		f.conclude("Members were busy for "+roughly(work)+" after each assignment, and rebalances in that time waited for them.", FaultSlow)
+	}
+}
+
+// quickAfter counts the short join phases that began more than some time after the previous one had ended.
+func quickAfter(rebalances []round, calm time.Duration) (n int) {
+	for i := 1; i < len(rebalances); i++ {
+		previous, r := &rebalances[i-1], &rebalances[i]
+		if took, ok := r.Join(); ok && took <= LateJoin && previous.Prepared != logs.NoTime && elapsed(previous.Prepared, r.At) > calm {
+			n++
+		}
+	}
+	return n
 }

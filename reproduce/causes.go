@@ -31,6 +31,8 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 		}
 	} else if sizeChange.Evidence != "" && len(all) > 0 {
 		all = slices.Insert(all, 0, sizeChange)
+	} else if visitor := s.story.visitor(g); visitor != "" && o.Assume == "" && len(all) > 0 {
+		all = slices.Insert(all, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: visitor, Detail: faultdetail.Visitor})
 	} else if f := lead.Unlisted; f != nil && o.Assume == "" && len(all) > 0 && !slices.Contains(all[0].Faults, f.Kinds[0]) {
 		all = slices.Insert(all, 0, Cause{Faults: f.Kinds, Count: 1, Evidence: f.Evidence, Detail: faultdetail.Unlisted})
 	} else if onlyWaits && o.Assume == "" && triggerOf(lead) != incident.NoDetail {
@@ -68,6 +70,14 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 		all[0].Evidence = strings.TrimSpace("The log begins during a rebalance: add the earlier lines. " + all[0].Evidence)
 	}
 	return all
+}
+
+// visitor describes the member behind the worst fault if it may belong to another application, or returns "".
+func (s *story) visitor(g *incident.Group) string {
+	if len(s.ranked) == 0 {
+		return ""
+	}
+	return diagnosis.Visitor(g, &s.ranked[0][0])
 }
 
 // causesOfFaults returns a cause for each kind of fault in the logs.

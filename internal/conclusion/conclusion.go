@@ -28,8 +28,9 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	if slowComesFirst(r) && a.Withheld != "" && a.Repair != "" { // the checks for a lesser fault would displace both
 		a.Candidates = nil
 	}
-	if firstDetail(r) == incident.DetailAutoscaled && a.Try < 0 && testsOnlyLateRejoins(r) {
-		a.Candidates, a.Unless = nil, ""
+	guessesWaits := a.Try < 0 && testsOnlyLateRejoins(r) || hasDetail(r, faultdetail.AfterAssignment)
+	if firstDetail(r) == incident.DetailAutoscaled && guessesWaits {
+		a.Try, a.Candidates, a.Unless = -1, nil, ""
 		a.Untested = "No setting is rated: the scenario replays the starts and stops, and only guesses why members rejoined slowly. " +
 			"To compare fixes, add the autoscaler and use simulate run."
 	}
@@ -141,6 +142,9 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Withheld = "The table is for a lesser fault."
 	case helps && killed:
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
+		if tested(r, answer.Static) {
+			a.Withheld += " Static membership needs IDs that survive restarts, which a Deployment lacks."
+		}
 	case helps && refusedInLoop && r.Fixes[0].ID == string(answer.Dynamic):
 		a.Withheld = "Dynamic membership avoids UNRELEASED_INSTANCE_ID, but the crashes go on."
 	case helps && guessesReaction:

@@ -23,10 +23,11 @@ var cures = map[incident.FaultDetail]struct {
 	fix          answer.FixID
 	whyNoSetting string
 }{
-	faultdetail.Blocked:      {answer.RepairService, "A longer timeout can avoid the eviction, but not the wait for that service."},
-	faultdetail.OnAssign:     {answer.ShortenCallback, "No setting shortens the callback."},
-	faultdetail.SlowShutdown: {answer.FinishListener, "Spring closes the consumer already, but only after the listener returns."},
-	faultdetail.BackOff:      {answer.ShortBackOff, "Your back-off can cause these timeouts, so the table holds only if no record failed."},
+	faultdetail.Blocked:         {answer.RepairService, "A longer timeout can avoid the eviction, but not the wait for that service."},
+	faultdetail.OnAssign:        {answer.ShortenCallback, "No setting shortens the callback."},
+	faultdetail.SlowShutdown:    {answer.FinishListener, "Spring closes the consumer already, but only after the listener returns."},
+	faultdetail.BackOff:         {answer.ShortBackOff, "Your back-off can cause these timeouts, so the table holds only if no record failed."},
+	faultdetail.AfterAssignment: {answer.ShortenCallback, "The table holds only if the first batch is slow instead."},
 	faultdetail.SharedStall: {answer.RemoveStall,
 		"Take a thread dump: the table holds only if the consumers were busy with long batches, not blocked."},
 }
@@ -89,10 +90,12 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 
 // sizeRepair returns what to do if the first cause is a change in the group's size, or "". No simulated fix acts on that.
 func sizeRepair(r *reproduce.Reproduction) string {
+	stabilize := answer.Clause(clientOf(r), answer.Stabilize) + diagnosis.InBothDirections
 	switch {
+	case firstDetail(r) == incident.DetailAutoscaled && hasDetail(r, faultdetail.AfterAssignment):
+		return answer.Clause(clientOf(r), answer.ShortenCallback) + ". If it is an autoscaler, also " + stabilize
 	case firstDetail(r) == incident.DetailAutoscaled:
-		return "if it is an autoscaler, " + answer.Clause(clientOf(r), answer.Stabilize) +
-			" or a higher minimum. Time the rebalance callbacks too: logs do not show their cost"
+		return "if it is an autoscaler, " + stabilize + ". Time the rebalance callbacks too: logs do not show their cost"
 	case hasDetail(r, incident.DetailNotReplaced) && slices.ContainsFunc(r.Causes, mayBeSlow):
 		return "if that is not intended, search the consumers' logs for poll timeouts, startup errors and INCONSISTENT_GROUP_PROTOCOL"
 	case hasDetail(r, incident.DetailNotReplaced):
@@ -116,6 +119,8 @@ func triggerRepair(r *reproduce.Reproduction) string {
 		return text
 	case faultdetail.Recreated:
 		return answer.Clause(clientOf(r), answer.PauseInsteadOfStop)
+	case faultdetail.Visitor:
+		return "if it is another application, " + answer.Clause(clientOf(r), answer.SeparateGroups)
 	case faultdetail.Joins:
 		return "if consumers were added, " + answer.Clause(clientOf(r), answer.ScaleInSteps)
 	}

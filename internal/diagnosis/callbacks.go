@@ -66,6 +66,16 @@ func SeveralRejoinLate(g *incident.Group) bool {
 
 func inLongBatches(f *incident.Fault) bool { return f.Detail == faultdetail.Batches }
 
+func (d *diagnoser) busyAfterAssignment() *incident.Fault {
+	return d.worst(func(f *incident.Fault) bool { return f.Detail == faultdetail.AfterAssignment })
+}
+
+// noteBusy puts the work that follows each assignment first among the explanations for frequent rebalances.
+func (d *diagnoser) noteBusy(e *finding.Explanation, busy *incident.Fault) {
+	e.Cause += " " + busy.Evidence
+	offerFirst(e, busy.Detail.Title(incident.FaultSlow), "duration of the callback", d.client.fixes(answer.ShortenCallback))
+}
+
 func timedOut(f *incident.Fault) bool {
 	return f.Symptom == incident.SymptomPollTimeout || LeftAtPollTimeout(*f)
 }

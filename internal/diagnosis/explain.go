@@ -37,6 +37,7 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	} else if burst := d.cause(incident.BrokerPause); burst != nil && d.inBurst(f) {
 		e.Cause += " " + burst.Text + "."
 	}
+	d.noteVisitor(&e, f)
 	if d.expiredSinceMigration(f) {
 		e.Cause = AsSecondSentence(e.Cause, sinceMigration)
 	}
@@ -293,4 +294,14 @@ func (d *diagnoser) unknownTrigger() finding.Explanation {
 			{Cause: "topic or subscription change", Check: `reason "Updating metadata" or "re-joining"`},
 		},
 	}
+}
+
+// offerFirst is offer for the likeliest candidate. An explanation without candidates gains only its fixes.
+func offerFirst(e *finding.Explanation, title, check string, fixes []answer.Fix) {
+	lead := finding.Explanation{Fixes: fixes}
+	if len(e.Candidates) > 0 {
+		lead.Fixes = nil
+		offer(&lead, title, check, fixes)
+	}
+	e.Candidates, e.Fixes = slices.Concat(lead.Candidates, e.Candidates), slices.Concat(lead.Fixes, e.Fixes)
 }

@@ -86,6 +86,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 			return c.fixes(answer.ShortBackOff, answer.FixListener, answer.RemoveStall)
 		case f.Detail == faultdetail.Batches:
 			return c.fixes(answer.FewerRecords, answer.ShortenBatches)
+		case f.Detail == faultdetail.AfterAssignment:
+			return c.fixes(answer.ShortenCallback, answer.FewerRecords)
 		case f.Detail == faultdetail.OnAssign && f.Symptom == incident.SymptomLateJoin:
 			return c.fixes(answer.ShortenCallback)
 		case f.Callback:

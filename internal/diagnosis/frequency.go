@@ -109,6 +109,12 @@ func (d *diagnoser) frequent() findings {
 			e.Fixes = d.client.fixes(answer.FindRestarts)
 		}
 	}
+	if busy := d.busyAfterAssignment(); busy != nil && !e.Swings && e.Rank == 0 { // that is what makes these rebalances costly
+		d.noteBusy(&e, busy)
+	}
+	if len(d.leaves) > 0 && e.Rank == 0 {
+		d.noteVisitor(&e, &d.leaves[0])
+	}
 	return foundAt(at, verdict, summary, e)
 }
 

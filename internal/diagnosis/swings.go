@@ -19,15 +19,24 @@ import (
 // autoscaling lists the candidates for a group whose size swings. stop is its worst leave, or nil.
 func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding.Explanation {
 	e := finding.Explanation{Name: c.Kind.String(), Cause: d.swings, Lines: c.Lines, Simulated: true, Swings: true}
-	e.Cause += " Check the lag per partition: one stalled consumer can also trigger a scale-up."
 	offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize))
-	e.Fixes[0].Change += " or a higher minimum"
-	if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
+	e.Fixes[0].Change += InBothDirections
+	busy := d.busyAfterAssignment()
+	if busy == nil {
+		e.Cause += " Check the lag per partition: one stalled consumer can also trigger a scale-up."
+	} else {
+		d.noteBusy(&e, busy)
+		e.Cause += " The lag from that can trigger the next scale-up."
+	}
+	if busy == nil && stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
 		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(stop, incident.FaultSlow, false))
 	}
 	offer(&e, "short-lived consumers", "new consumers in running processes", d.client.fixes(answer.KeepConsumer))
 	return e
 }
+
+// InBothDirections completes the advice of a stabilization window. A log does not show what the autoscaler reacts to.
+const InBothDirections = " (up and down) or a higher minimum"
 
 const keepsChangingSize = "keeps changing its size, and the log does not show what that costs"
 

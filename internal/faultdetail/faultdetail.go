@@ -87,6 +87,12 @@ const Unlisted = ShortSession - 1
 // StillDown marks a fault after which a consumer failed and did not rejoin. Only the causes of a reproduction have it.
 const StillDown = Unlisted - 1
 
+// AfterAssignment marks a wait for members that were still busy with their previous assignment.
+const AfterAssignment = StillDown - 1
+
+// Visitor marks a member that may belong to another application. Only the causes of a reproduction have it.
+const Visitor = AfterAssignment - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

@@ -124,7 +124,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		// Only the shared group makes regular work a fault, unless that work expires its own member's session in any group.
 		ownExpiry := func(r harm.Removal) bool { return r.Who == r.Of.Who && harm.BySession(r.Eviction) }
 		blocks := fault.Kind == answer.SlowBatch && len(fault.Waits) > 0 && !slices.ContainsFunc(fault.Removals, ownExpiry)
-		if blocks || fault.Kind == answer.TopicChange {
+		comesAndGoes := fault.Kind.Exits() && len(fault.OccurrencesOf(fault.Worst().Who)) > 2
+		if blocks || comesAndGoes || fault.Kind == answer.TopicChange {
 			place = 0
 		}
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)

@@ -310,3 +310,9 @@ func (g *group) expiry(r *harm.Removal, who string) string {
 	}
 	return expired
 }
+
+// killedDuring reports whether a consumer whose grace period had expired was evicted during a wait.
+func (g *group) killedDuring(w *metrics.Stuck, who string) bool {
+	killed := func(r harm.Removal) bool { return r.Killed && r.Who == who && r.At >= w.Since && r.At <= w.Until }
+	return slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return slices.ContainsFunc(f.Removals, killed) })
+}

@@ -142,6 +142,9 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	case w.Of.CutShort > 0 && (w.Of.CutShort < w.Until || w.Of.Probed): // the blocker's link has the planned end of the fault
 		activity = g.happened(w.Of)
 	}
+	if w.Of.Kind == answer.SlowCallback && g.killedDuring(w.Stuck, blocker.Who) {
+		activity += " It was killed when its grace period expired."
+	}
 	f.Cause = []string{activity, "", g.heartbeatsStopped(w.Stuck) + ending}
 	if during != nil {
 		f.Cause[1] = startedBy(during)

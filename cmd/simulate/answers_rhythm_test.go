@@ -1,0 +1,116 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const afterAssignment = "slow assign callback or first batch"
+
+// twoDeployments start their rebalances at different times after the previous assignment.
+func twoDeployments() string {
+	return eventAt("5m", "rolling-restart", `who = "app"`, `down = "3s"`, `gap = "3m"`) +
+		eventAt("20m", "rolling-restart", `who = "app"`, `down = "11s"`, `gap = "3m"`)
+}
+
+func TestABrokerLogShowsASlowAssignCallback(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 100))
+	for range testenv.Scale(1, 8) {
+		client, seconds := []string{"java", "spring", "librdkafka", "sarama"}[draw.IntN(4)], 20+draw.IntN(8)
+		saveLog(t, underLoad(35), fleetOf(client, 4, "0s", false)+fmt.Sprintf("\non-assign = \"%ds\"", seconds), twoDeployments())
+
+		wantAll(t, screenOf(t, "analyze", "server.log"), "after each assignment", "Move slow work out of the rebalance callbacks")
+	}
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, afterAssignment)
+	wantNone(t, screen, "Try A")
+}
+
+func TestOtherLateRejoinsAreNoAssignCallback(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, delay := range []string{
+		`config.heartbeat.interval.ms = 15000`, `processing = "25s"`, `on-revoke = "12s"`, `per-record = "45ms"`,
+	} {
+		saveLog(t, underLoad(35), fleetOf("java", 4, "0s", false)+"\n"+delay, twoDeployments())
+		wantNone(t, screenOf(t, "analyze", "server.log", "--verbose"), "after each assignment")
+	}
+}
+
+func TestAnAutoscalerReactsToTheLagOfItsOwnRebalances(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"300/s\" }]", fleetOf("sarama", 4, "3s", false)+`
+per-record = "10ms"
+on-assign = "12s"
+pod.kind = "deployment"
+autoscaler = { min = 4, max = 16, lag = 200, stabilization = "30s" }`, eventAt("5m", "restart", `who = "app-2"`, `down = "5s"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), "scale-up window of 1m")
+	wantAll(t, screenOf(t, "run", "app.toml", "--set", "fleet.app.autoscaler.scale-up-stabilization=1m"), "3 rebalances")
+	wantAll(t, screenOf(t, "analyze", "server.log"), "busy for 12s after each assignment", "Fix: Move slow work out")
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "Move slow work out of the rebalance callbacks")
+	wantNone(t, screen, "Try A")
+}
+
+func TestAJobThatSharesTheGroupIsNamed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const head = "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12 }, { name = \"audit\", partitions = 2 }]"
+	job := func(name, exit string) string {
+		return fmt.Sprintf("[[fleet]]\nname = %q\ngroup = \"app\"\ntopics = [\"audit\"]\ncount = 1\nstart.at = \"4m\"\n", name) +
+			eventAt("4m40s", exit, fmt.Sprintf("who = %q", name), `every = "4m"`) +
+			eventAt("8m", "start", fmt.Sprintf("who = %q", name), `every = "4m"`, "times = 5")
+	}
+	for _, exit := range []string{"stop", "kill"} {
+		saveLog(t, head, fleetOf("java", 4, "0s", false), job("report", exit))
+
+		wantAll(t, screenOf(t, "run", "app.toml"), "Fix Use a separate group")
+		wantAll(t, screenOf(t, "analyze", "server.log"), "may share the group.id", "Use a separate group")
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", exit+".toml"), "may share the group.id", "use a separate group")
+	}
+	saveLog(t, head, fleetOf("java", 4, "0s", false), job("app-canary", "kill"))
+	wantNone(t, screenOf(t, "analyze", "server.log"), "share the group.id")
+}
+
+// The joiner gives up its request, takes a new member ID and expires while the group still waits for the stalled member.
+func TestAStaticJoinerIsNotBlamedForTheWait(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, stall := range []string{"55s", "66s"} {
+		saveLog(t, "kafka = \"3\"\n"+underLoad(6), fleetOf("sarama", 5, "0s", true),
+			eventAt("111s", "stall", `who = "app-3"`, `for = "`+stall+`"`)+eventAt("119s", "scale", `who = "app"`, "to = 6"))
+
+		screen := screenOf(t, "analyze", "server.log")
+		wantAll(t, screen, "for a member to rejoin", "slow processing")
+		wantNone(t, screen, "waited for that eviction")
+	}
+}
+
+func TestAStaticMemberThatExpiresForGoodMayBeSlow(t *testing.T) {
+	seedsKeepTheLaws(t, 129000264)
+}
+
+func TestAnEvictionCountsInOneIncident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(35), fleetOf("franz-go", 9, "0s", false)+"\nconfig = { session.timeout.ms = 10000, BlockRebalanceOnPoll = true }",
+		eventAt("8m", "drop", `who = ["app-1", "app-2", "app-3"]`, `for = "25s"`)+
+			eventAt("20m", "stall", `who = "app-5"`, `for = "6m"`)+eventAt("20m30s", "scale", `who = "app"`, "to = 12"))
+
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "STUCK REBALANCE", "; 1 healthy eviction;")
+	wantNone(t, screen, "app-3 (")
+}
+
+func TestARunNamesTheKillThatEndsACallback(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("spring", 6, "20s", false) + "\non-revoke = \"40s\"\nconfig.group.protocol = \"consumer\"\n"
+	const rollout = "[[event]]\nat = \"5m\"\ndo = \"rollout\"\nwho = \"app\"\nkind = \"deployment\""
+
+	saveApp(t, underLoad(15), fleet+`pod = { kind = "deployment", grace = "20s" }`, rollout)
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "grace period")
+	saveApp(t, underLoad(15), fleet+`pod = { kind = "deployment", grace = "5m" }`, rollout)
+	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), "killed when its grace period")
+}

@@ -1,0 +1,60 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
+	"simulate/sim/wire"
+)
+
+// Visitor describes a member that may have exited, whose client ID is unlike the others', and that keeps joining for short
+// times. A job or a tool with a copied group.id does that. It returns "" for the faults of other members.
+func Visitor(g *incident.Group, f *incident.Fault) string {
+	const leastVisits, leastAbsence = 3, 2 * time.Minute
+	name := application(f.Member)
+	isExit := func(k incident.FaultKind) bool {
+		return k == incident.FaultDeployment || k == incident.FaultRestart || k == incident.FaultCrash
+	}
+	if name == "" || g.UsedConsumerProtocol() || !slices.ContainsFunc(f.Kinds, isExit) {
+		return ""
+	}
+	visits := slices.DeleteFunc(slices.Clone(g.Fleet), func(m incident.Member) bool { return application(m.ID) != name })
+	isResident := func(m incident.Member) bool { return application(m.ID) != name && m.Left == logs.NoTime }
+	isUntimed := func(m incident.Member) bool { return m.Joined == logs.NoTime }
+	if len(visits) < leastVisits || !slices.ContainsFunc(g.Fleet, isResident) || slices.ContainsFunc(visits, isUntimed) {
+		return ""
+	}
+	for i, next := range visits[1:] {
+		m := visits[i]
+		if m.Left == logs.NoTime || next.Joined.Sub(m.Left) < max(leastAbsence, m.Left.Sub(m.Joined)) {
+			return ""
+		}
+	}
+	return incident.ClientOf(f.Member) + " is absent most of the time, and its client ID is unlike the others': " +
+		"a job or a tool may share the group.id."
+}
+
+// application returns the first word of a member's client ID, which the replicas of an application share.
+func application(member wire.MemberID) string {
+	client := incident.ClientOf(member)
+	if end := strings.IndexFunc(client, func(r rune) bool { return !unicode.IsLetter(r) }); end >= 0 {
+		return client[:end]
+	}
+	return client
+}
+
+// noteVisitor puts a shared group.id first among the explanations for the loss of a member.
+func (d *diagnoser) noteVisitor(e *finding.Explanation, f *incident.Fault) {
+	text := Visitor(d.Group, f)
+	if text == "" {
+		return
+	}
+	e.Cause = AsSecondSentence(e.Cause, text)
+	offerFirst(e, "another application", "its host in kafka-consumer-groups.sh --members", d.client.fixes(answer.SeparateGroups))
+}
