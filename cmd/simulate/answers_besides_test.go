@@ -48,6 +48,7 @@ func TestOnlyTheClientsThatCannotMixAssignorsStop(t *testing.T) {
 	screen := screenOf(t, "run", "app.toml", "--verbose")
 	wantAll(t, screen, "Stop all kafka-python consumers")
 	wantNone(t, screen, "Full stop")
+	wantAll(t, screenOf(t, "diff", "app.toml", "--set-b", "partition.assignment.strategy=cooperative-sticky"), "Stop all kafka-python")
 
 	saveApp(t, underLoad(15), fleetOf("java", 4, "0s", false), script+
 		eventAt("3m", "restart", `who = "script"`, `down = "20s"`, cooperative)+

@@ -330,22 +330,28 @@ func shortensStall(a, b *scenario.Scenario) bool {
 }
 
 // difficultRollout gives the steps for a change of assignor that one rolling restart cannot make. Neither run shows them.
-func difficultRollout(a, b *scenario.Scenario) (text string) {
-	hardest := remedy.Rolling
+func difficultRollout(a, b *scenario.Scenario) string {
 	if a == nil || b == nil {
 		return ""
 	}
+	rollouts, hardest := map[string]*remedy.Rollout{}, remedy.Rolling
+	var decisive *scenario.Fleet
 	for i := range b.Fleets {
 		to := &b.Fleets[i]
 		j := slices.IndexFunc(a.Fleets, func(f scenario.Fleet) bool { return f.Name == to.Name && f.Plan.Client == to.Plan.Client })
 		if j < 0 {
 			continue
 		}
-		if step, effort := remedy.Restarts(&a.Fleets[j], to); effort > hardest {
-			hardest, text = effort, "One rolling restart cannot take "+textfmt.Short(to.Name)+" from A to B. "+step
+		r := cmp.Or(rollouts[to.Plan.Group], &remedy.Rollout{})
+		rollouts[to.Plan.Group] = r
+		if r.Add(&a.Fleets[j], to); r.Effort > hardest {
+			hardest, decisive = r.Effort, to
 		}
 	}
-	return text
+	if decisive == nil {
+		return ""
+	}
+	return "One rolling restart cannot take " + textfmt.Short(decisive.Name) + " from A to B. " + rollouts[decisive.Plan.Group].Steps[0]
 }
 
 // Diff compares two runs.
