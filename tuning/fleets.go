@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/sim/scenario"
 )
@@ -98,6 +99,9 @@ func (s *Search) keepsOwnSession(at Point, f *scenario.Fleet) bool {
 func (s *Search) warnOfKeptValues(best *candidate) {
 	base := s.Study.Base.Scenario
 	for _, f := range s.fleets(base) {
+		if f.Count == 1 && s.cause != nil && s.cause.Advises(answer.SeparateGroups) {
+			continue // no other member takes its partitions over
+		}
 		x := s.expose(base, f, remedy.Usual)
 		for i, t := range []remedy.Timer{x.Session, x.Poll} {
 			if t.Failure && s.keepsOwnValue(best.cell.Point, remedy.Path(f, t.Key), "0s") {

@@ -14,7 +14,7 @@ import (
 )
 
 // answerMigration holds a migration to the rules of any other change. A smooth one needs only a rolling restart.
-func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenario.Scenario, smooth bool) (migrate bool, why string) {
+func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenario.Scenario, smooth, endsErrors bool) (migrate bool, why string) {
 	before := safety.Checks(classic, s.group())
 	for i, check := range safety.Checks(consumer, s.group()) {
 		if s.faults.Worse(ctx, before[i].Fault, check.Fault, check.Runs) {
@@ -52,6 +52,8 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 			unit += ", compared with the recommendation"
 		}
 		return true, "Yes: it saves " + amount + " of downtime" + unit + "."
+	case endsErrors: // a consumer that has failed causes no rebalances
+		return false, "Undecided: it ends the fatal errors, so the downtimes are not comparable. Fix those errors, then tune again."
 	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:
 		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime" + unit + "."
 	case redelivers && g.Expected > -g.Needs && s.faults.AddedRedeliveries(ctx, consumer, classic, s.group()) > 0:

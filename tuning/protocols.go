@@ -156,7 +156,8 @@ func (s *Search) compareConsumer(ctx context.Context, c *ProtocolComparison, row
 		}
 	}
 	c.Migration = s.migrationCost(ctx)
-	c.Migrate, c.Answer = s.answerMigration(ctx, classic, consumer, c.Migration.Problem == "")
+	endsErrors := s.report.Margin != nil && s.report.Margin.FatalErrors && row.Failures.Mean == 0
+	c.Migrate, c.Answer = s.answerMigration(ctx, classic, consumer, c.Migration.Problem == "", endsErrors)
 	return s.faultError()
 }
 

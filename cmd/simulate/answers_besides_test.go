@@ -2,6 +2,8 @@ package main
 
 import (
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 func TestAProbeThatLetsPodsBootHelpsAGroupThatFallsBehind(t *testing.T) {
@@ -48,10 +50,43 @@ func TestOnlyTheClientsThatCannotMixAssignorsStop(t *testing.T) {
 	screen := screenOf(t, "run", "app.toml", "--verbose")
 	wantAll(t, screen, "Stop all kafka-python consumers")
 	wantNone(t, screen, "Full stop")
-	wantAll(t, screenOf(t, "diff", "app.toml", "--set-b", "partition.assignment.strategy=cooperative-sticky"), "Stop all kafka-python")
+	wantAll(t, flatOutput("diff", "app.toml", "--set-b", "partition.assignment.strategy=cooperative-sticky"), "Stop all kafka-python")
 
 	saveApp(t, underLoad(15), fleetOf("java", 4, "0s", false), script+
 		eventAt("3m", "restart", `who = "script"`, `down = "20s"`, cooperative)+
 		eventAt("6m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "20s"`, cooperative))
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "OK")
+}
+
+func TestTuneDoesNotJudgeAProtocolByAGroupWithFailedConsumers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const canary = "[[fleet]]\nname = \"go\"\ngroup = \"app\"\nclient = \"franz-go\"\ntopics = [\"t\"]\ncount = 2\nstart.at = \"3m\"\n"
+	saveApp(t, "duration = \"8m\"\ntopic = [{ name = \"t\", partitions = 12 }]", fleetOf("librdkafka", 4, "0s", false), canary)
+
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "give them a common assignor", "KIP-848 Undecided: it ends the fatal errors")
+	wantNone(t, screen, "No tested setting")
+}
+
+func TestTuneSeeksNoShorterSessionForAJobWithItsOwnTopic(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	const job = "[[fleet]]\nname = \"job\"\ngroup = \"app\"\nclient = \"kafka-python\"\ntopics = [\"audit\"]\ncount = 1\n"
+	saveApp(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 16 }, { name = \"audit\", partitions = 2 }]",
+		fleetOf("kafka-go", 4, "0s", false),
+		job+eventAt("4m", "kill", `who = "job-1"`, `every = "5m"`)+eventAt("8m", "start", `who = "job-1"`, `every = "5m"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "Use a separate group")
+	wantNone(t, screen, "may help too", "may gain more")
+}
+
+func TestAWaitForSlowCommitsNamesNoRequestInFlight(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(10), fleetOf("sarama", 5, "0s", false),
+		eventAt("5m", "slow-append", `append = "7s"`, `for = "2m"`)+eventAt("5m20s", "restart", `who = "app-1"`, `down = "5s"`))
+
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+	wantAll(t, screen, "was late to rejoin")
+	wantNone(t, screen, "in flight")
 }

@@ -38,6 +38,8 @@ func StuckCause(s *metrics.Stuck) (blocker trace.Link, activity, ending string) 
 	t := teller{stay: s, blocked: turn}
 	if activity = t.doing(&rounded); activity == "" {
 		activity = "the group " + t.waiting(turn.Chain)
+	} else if blocker.Because == trace.CauseRejoining && blocker.On == trace.OwesJoin { // the trace does not say what delays it
+		activity = NameOf(blocker.Who, blocker.Member) + " was late to rejoin"
 	}
 	if busy(&blocker) && !s.State.Converging() {
 		activity += " but kept heartbeating"

@@ -147,6 +147,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	}
 	f, unknown := finding(answer.Warn, keepSettings, noChange+" is worth making"), assumedSettings(a)
 	switch {
+	case t.Margin != nil && t.Margin.FatalErrors && a.Cause != nil && a.Cause.Advises(answer.CommonAssignor):
+		return finding(answer.Warn, "CONSUMERS FAIL", "give them a common assignor, then tune again")
 	case t.Margin != nil && t.Margin.FatalErrors:
 		return finding(answer.Warn, "CONSUMERS FAIL", "fatal errors occur, and no change is recommended")
 	case a.AwaitsUndo():
@@ -163,7 +165,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = fixCause, measureBatches
 	case needsOtherSetting(a), len(a.Incurable) > 0 && hasSeriousCause(a) && a.Cause.Problem() == string(answer.CrashLoop):
 		f.Title, f.Summary = fixCause, aboutTimeouts(a)
-		if a.Cause.Blame.Fault == answer.Crash && mayShortenSession(a) && !a.Cause.Advises(answer.SecondConsumer) {
+		noneTakesOver := a.Cause.Advises(answer.SecondConsumer) || a.Cause.Advises(answer.SeparateGroups)
+		if a.Cause.Blame.Fault == answer.Crash && mayShortenSession(a) && !noneTakesOver {
 			f.Summary = measurePauses
 		}
 	case a.Problem != "":

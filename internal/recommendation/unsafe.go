@@ -23,6 +23,9 @@ func unsafe(a *safety.Assessment) string {
 	}
 	if a.Fatal != "" {
 		harm = "fatal errors (" + a.Fatal + ")"
+		if a.Cause != nil && a.Cause.Advises(answer.CommonAssignor) { // that is a setting too
+			settings = "timeout"
+		}
 	}
 	faults := slices.Clone(a.Incurable)
 	for i := range faults {
