@@ -110,7 +110,11 @@ func noteWorkAfterAssignment(all []Fault, rebalances []round) {
 		shortest, longest = min(shortest, elapsed(f.At, f.Until)), max(longest, elapsed(f.At, f.Until))
 	}
 	mostAgree := len(waits) >= leastLoop && 4*len(waits) >= 3*total
-	if !mostAgree || longest-shortest <= 2*tolerance || quickAfter(rebalances, work) < leastLoop {
+	if !mostAgree || quickAfter(rebalances, work) < leastLoop {
+		return
+	}
+	// Events at fixed intervals also end equally long after each other, but then the waits are equally long too.
+	if scatter := busy(waits[len(waits)-1]) - busy(waits[0]); longest-shortest < 2*scatter+time.Second/2 {
 		return
 	}
 	for _, f := range waits {

@@ -68,9 +68,9 @@ func TestAJobThatSharesTheGroupIsNamed(t *testing.T) {
 	for _, exit := range []string{"stop", "kill"} {
 		saveLog(t, head, fleetOf("java", 4, "0s", false), job("report", exit))
 
-		wantAll(t, screenOf(t, "run", "app.toml"), "Fix Use a separate group")
+		wantAll(t, screenOf(t, "run", "app.toml"), "Fix Use a separate group", "Most of the downtime is on the topics of report")
 		wantAll(t, screenOf(t, "analyze", "server.log"), "may share the group.id", "Use a separate group")
-		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", exit+".toml"), "may share the group.id", "use a separate group")
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", exit+".toml"), "use a separate group", "No setting is rated")
 	}
 	saveLog(t, head, fleetOf("java", 4, "0s", false), job("app-canary", "kill"))
 	wantNone(t, screenOf(t, "analyze", "server.log"), "share the group.id")
@@ -113,4 +113,14 @@ func TestARunNamesTheKillThatEndsACallback(t *testing.T) {
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "grace period")
 	saveApp(t, underLoad(15), fleet+`pod = { kind = "deployment", grace = "5m" }`, rollout)
 	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), "killed when its grace period")
+}
+
+func TestTheOptionToTryActsOnTheLostNodeAndNotOnAPause(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(50), fleetOf("streams", 3, "0s", false)+"\nconfig = { num.stream.threads = 2, restore-time = \"4m\" }",
+		eventAt("6m", "restart", `who = "app-2"`, "graceful = false", `down = "3m"`)+eventAt("35m", "pause", `who = "app-1"`, `for = "70s"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "A) num.standby.replicas=1", "Try A")
+	wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), "After a crash, they wait up to 5m")
 }

@@ -34,6 +34,11 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Untested = "No setting is rated: the scenario replays the starts and stops, and only guesses why members rejoined slowly. " +
 			"To compare fixes, add the autoscaler and use simulate run."
 	}
+	if firstDetail(r) == faultdetail.Visitor {
+		a.Try, a.Candidates, a.Unless = -1, nil, ""
+		a.Untested = "No setting is rated: the scenario assumes that all members read the same topics. If that member does " +
+			"belong to the application, rerun with --assume."
+	}
 	a.OnlyBlocker = r.Blocker != nil && len(r.Current) == 0
 	if a.OnlyBlocker && firstDetail(r) == incident.DetailAutoscaled {
 		a.Besides = r.Causes[0].Evidence + " Fix: " + sizeRepair(r) + "."

@@ -446,6 +446,9 @@ func (z *sizer) static() Proposal {
 	}
 	if !z.Fault.Planned() {
 		p.Cost = "In a deployment, each member's partitions then wait for its restart."
+		if needed > 2*z.Session.Value && !z.fleet.Plan.Config.ConsumerProtocol {
+			p.Cost += " After a crash, they wait up to " + Span(needed) + "."
+		}
 	}
 	p.changes = func(s *scenario.Scenario, fleets []*scenario.Fleet) (all []scenario.Change) {
 		for _, f := range fleets {

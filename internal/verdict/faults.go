@@ -178,12 +178,34 @@ func (g *group) misleadingFigure(fault *harm.Fault) string {
 	case f != nil && fault.Kind == answer.DiscardedJoin && f.Plan.Processing.Quantile(remedy.Usual) > 0:
 		return "The scenario's processing time also follows empty polls. If yours does not, use per-record."
 	case f == nil || g.worstOutage(fault).Partitions == 0:
+	case g.idlesOwnTopics(fault, f):
+		return "Most of the downtime is on the topics of " + textfmt.Short(f.Name) + ", which no consumer reads while it is down."
 	case fault.Kind == answer.TopicChange && x.Case().Unwatched && g.Records != nil:
 		return "The lag omits new partitions until they are assigned."
 	case fault.Kind == answer.SlowCallback && fetchesInCallback(&f.Plan):
 		return "The downtime is an upper bound: franz-go keeps fetching the partitions that stay."
 	}
 	return ""
+}
+
+// idlesOwnTopics reports whether most of the downtime after the exits of a fleet's only process is on topics that it alone reads.
+func (g *group) idlesOwnTopics(fault *harm.Fault, f *scenario.Fleet) bool {
+	if !fault.Kind.Exits() || f.Count > 1 || g.otherApplication(fault) == "" {
+		return false
+	}
+	var idle time.Duration
+	for _, t := range g.report.Input.Topics {
+		isShared := slices.ContainsFunc(g.fleets, func(o *scenario.Fleet) bool {
+			return o.Name != f.Name && (o.Plan.Pattern != "" || slices.Contains(o.Plan.Topics, t.Name))
+		})
+		if isShared || !slices.Contains(f.Plan.Topics, t.Name) {
+			continue
+		}
+		for _, o := range fault.Outages {
+			idle += time.Duration(t.Partitions) * o.For()
+		}
+	}
+	return 3*idle > 2*fault.Downtime
 }
 
 func fetchesInCallback(p *consumers.Plan) bool {

@@ -131,6 +131,17 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 	if len(helpful) == 0 {
 		return -1
 	}
+	gain := func(i int) time.Duration {
+		if impact.Material(a.Current.Downtime.Seconds(), a.Options[i].Downtime.Seconds(), 0) >= 0 {
+			return 0
+		}
+		return a.Current.Downtime - a.Options[i].Downtime
+	}
+	// A fault that evicts no healthy consumer gains nothing from an option that only prevents the evictions of another.
+	shortens := func(i int) bool { return 2*gain(i) > f.Blame.Downtime && a.Options[i].Skipped == 0 }
+	if f.Blame.HealthyEvictions == 0 && slices.ContainsFunc(helpful, shortens) {
+		helpful = slices.DeleteFunc(helpful, func(i int) bool { return gain(i) == 0 })
+	}
 	top := slices.MinFunc(helpful, func(i, j int) int {
 		x, y, evictions := &a.Options[i], &a.Options[j], 0
 		if !f.Blame.OnlyDowntimeCounts() {
@@ -140,12 +151,6 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 			impact.Material(y.Downtime.Seconds(), x.Downtime.Seconds(), 1),
 			len(x.Changes)-len(y.Changes))
 	})
-	gain := func(i int) time.Duration {
-		if impact.Material(a.Current.Downtime.Seconds(), a.Options[i].Downtime.Seconds(), 0) >= 0 {
-			return 0
-		}
-		return a.Current.Downtime - a.Options[i].Downtime
-	}
 	tolerated := max(a.Options[top].HealthyEvictions, a.Current.HealthyEvictions-f.Blame.HealthyEvictions)
 	leavesMuch := func(o *runner.Option) bool {
 		return answer.Outdoes(a.Options[top].Downtime, o.Downtime, a.Current.Downtime)
