@@ -64,7 +64,7 @@ func TestTuneDoesNotJudgeAProtocolByAGroupWithFailedConsumers(t *testing.T) {
 	saveApp(t, "duration = \"8m\"\ntopic = [{ name = \"t\", partitions = 12 }]", fleetOf("librdkafka", 4, "0s", false), canary)
 
 	screen := screenOf(t, "tune", "app.toml")
-	wantAll(t, screen, "give them a common assignor", "KIP-848 Undecided: it ends the fatal errors")
+	wantAll(t, screen, "until they have a common assignor", "KIP-848 Undecided: it ends the fatal errors")
 	wantNone(t, screen, "No tested setting")
 }
 

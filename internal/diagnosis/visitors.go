@@ -10,22 +10,22 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
-	"simulate/sim/wire"
 )
 
 // Visitor describes a member that may have exited, whose client ID is unlike the others', and that keeps joining for short
 // times. A job or a tool with a copied group.id does that. It returns "" for the faults of other members.
 func Visitor(g *incident.Group, f *incident.Fault) string {
 	const leastVisits, leastAbsence = 3, 2 * time.Minute
-	name := application(f.Member)
+	name := application(incident.ClientOf(f.Member))
 	isExit := func(k incident.FaultKind) bool {
 		return k == incident.FaultDeployment || k == incident.FaultRestart || k == incident.FaultCrash
 	}
 	if name == "" || g.UsedConsumerProtocol() || !slices.ContainsFunc(f.Kinds, isExit) {
 		return ""
 	}
-	visits := slices.DeleteFunc(slices.Clone(g.Fleet), func(m incident.Member) bool { return application(m.ID) != name })
-	isResident := func(m incident.Member) bool { return application(m.ID) != name && m.Left == logs.NoTime }
+	isOther := func(m incident.Member) bool { return application(incident.ClientOf(m.ID)) != name }
+	visits := slices.DeleteFunc(slices.Clone(g.Fleet), isOther)
+	isResident := func(m incident.Member) bool { return isOther(m) && m.Left == logs.NoTime }
 	isUntimed := func(m incident.Member) bool { return m.Joined == logs.NoTime }
 	if len(visits) < leastVisits || !slices.ContainsFunc(g.Fleet, isResident) || slices.ContainsFunc(visits, isUntimed) {
 		return ""
@@ -40,9 +40,8 @@ func Visitor(g *incident.Group, f *incident.Fault) string {
 		"a job or a tool may share the group.id."
 }
 
-// application returns the first word of a member's client ID, which the replicas of an application share.
-func application(member wire.MemberID) string {
-	client := incident.ClientOf(member)
+// application returns the first word of a client ID, which the replicas of an application share.
+func application(client string) string {
 	if end := strings.IndexFunc(client, func(r rune) bool { return !unicode.IsLetter(r) }); end >= 0 {
 		return client[:end]
 	}

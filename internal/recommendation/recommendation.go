@@ -148,7 +148,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f, unknown := finding(answer.Warn, keepSettings, noChange+" is worth making"), assumedSettings(a)
 	switch {
 	case t.Margin != nil && t.Margin.FatalErrors && a.Cause != nil && a.Cause.Advises(answer.CommonAssignor):
-		return finding(answer.Warn, "CONSUMERS FAIL", "give them a common assignor, then tune again")
+		return finding(answer.Warn, "CONSUMERS FAIL", "no change is recommended until they have a common assignor")
 	case t.Margin != nil && t.Margin.FatalErrors:
 		return finding(answer.Warn, "CONSUMERS FAIL", "fatal errors occur, and no change is recommended")
 	case a.AwaitsUndo():
