@@ -119,7 +119,7 @@ func noteWorkAfterAssignment(all []Fault, rebalances []round) {
 	}
 	for _, f := range waits {
 		f.Detail, f.Also, f.Evidence = faultdetail.AfterAssignment, nil, ""
-		f.conclude("Members were busy for "+roughly(work)+" after each assignment, and rebalances in that time waited for them.", FaultSlow)
+		f.conclude("Members were busy for up to "+roughly(work)+" after each assignment, and rebalances in that time waited for them.", FaultSlow)
 	}
 }
 

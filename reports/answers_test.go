@@ -40,7 +40,7 @@ func TestAnswers(t *testing.T) {
 			fault: answer.Stall, try: answer.Cooperative, says: []string{"without the static member orders-3"}, denies: []string{"JoinGroup of orders-4"},
 		},
 		"repeated-kills":                    {fault: answer.Crash, try: answer.Static, says: []string{"exited at 30s"}, denies: []string{"exited at 54s"}},
-		"autoscaler-cycle":                  {fault: answer.Scaling, try: answer.Stabilize, says: []string{"Fix Scale less often"}},
+		"autoscaler-cycle":                  {fault: answer.Scaling, try: answer.DelayScaleUp, says: []string{"Scale less often", "stabilization=5m 23.4 0 12"}},
 		"leader-hangs-cooperative":          {fault: answer.SlowAssignor, denies: []string{"session.timeout.ms=20m"}},
 		"rebalance-timeout-below-heartbeat": {fault: answer.ShortTimeout, try: answer.OutlastHeartbeat},
 		"rebalance-timeout-below-handler":   {fault: answer.SlowBatch, try: answer.RaisePoll},

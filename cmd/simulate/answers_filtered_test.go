@@ -25,7 +25,7 @@ func TestAFilteredLogGivesNoAllClearIfItLosesAMember(t *testing.T) {
 			wantAll(t, screen, "lacks the evictions during rebalances")
 		}
 		wantNone(t, screen, "NO PROBLEM")
-		wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "no fault)", "needs no fix")
+		wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "looks routine", "needs no fix")
 	}
 	if hidden == 0 {
 		t.Error("every eviction starts a rebalance of its own")

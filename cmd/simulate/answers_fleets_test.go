@@ -59,7 +59,7 @@ func TestOnlyTheSlowFleetGetsSmallerBatches(t *testing.T) {
 
 func TestTheHardestRolloutOfAGroupDecides(t *testing.T) {
 	events := eventAt("2m", "stall", `who = "app-2"`, `for = "7m"`) + eventAt("3m", "scale", `who = "peer"`, "to = 4")
-	for client, want := range map[string]string{"librdkafka": "full stop", "sarama": "two rolling restarts"} {
+	for client, want := range map[string]string{"librdkafka": "stop all librdkafka consumers", "sarama": "two rolling restarts"} {
 		inBothOrders(t, twelveMinutes, fmt.Sprintf("client = %q", client), "", events, func() {
 			for _, command := range []string{"run", "tune"}[:testenv.Scale(1, 2)] {
 				screen := strings.ToLower(screenOf(t, command, "app.toml"))

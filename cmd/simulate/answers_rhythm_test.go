@@ -51,7 +51,7 @@ autoscaler = { min = 4, max = 16, lag = 200, stabilization = "30s" }`, eventAt("
 
 	wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), "scale-up window of 1m")
 	wantAll(t, screenOf(t, "run", "app.toml", "--set", "fleet.app.autoscaler.scale-up-stabilization=1m"), "3 rebalances")
-	wantAll(t, screenOf(t, "analyze", "server.log"), "busy for 12s after each assignment", "Fix: Move slow work out")
+	wantAll(t, screenOf(t, "analyze", "server.log"), "busy for up to 12s after each assignment", "Fix: Move slow work out")
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
 	wantAll(t, screen, "Move slow work out of the rebalance callbacks")
 	wantNone(t, screen, "Try A")

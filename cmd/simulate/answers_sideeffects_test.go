@@ -164,6 +164,6 @@ on-assign = "8s"
 pod.kind = "deployment"
 autoscaler = { min = 2, max = 12, lag = 200, stabilization = "30s" }`, "")
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
-	wantAll(t, screen, "NOT FULLY REPRODUCED", "If it is an autoscaler", "Time the rebalance callbacks")
+	wantAll(t, screen, "NOT FULLY REPRODUCED", "If it is an autoscaler", "Move slow work out of the rebalance callbacks")
 	wantNone(t, screen, "Try A", "Find the fault")
 }

@@ -34,7 +34,7 @@ func TestAdviceForMixedLibraries(t *testing.T) {
 	}
 	file := mixedWith("rdkafka")
 	wantAll(t, screenOf(t, "reproduce", file, "-o", file+".toml"),
-		"CooperativeStickyAssignor", "# librdkafka partition.assignment.strategy=cooperative-sticky", "Full stop")
+		"CooperativeStickyAssignor", "# librdkafka partition.assignment.strategy=cooperative-sticky", "Stop all librdkafka consumers")
 }
 
 func TestReproduceDoesNotClearAFilteredLog(t *testing.T) {

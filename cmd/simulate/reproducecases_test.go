@@ -25,7 +25,7 @@ func TestReproduceCases(t *testing.T) {
 		want   []string
 		refuse string
 	}{
-		{"spring-deploy.log", []string{`^REPRODUCED: deployment .*no fault`}, `Try A`},
+		{"spring-deploy.log", []string{`^REPRODUCED: deployment .*looks routine`}, `Try A`},
 		{"restart-clients", []string{restart, closes, static}, `HARM`},
 		{"three-restarts-clients", []string{restart, closes, static}, `HARM|slow processing`},
 		{"streams-broker.log", []string{`^REPRODUCED`, `A\) ` + leaves, `4 logged, 4 simulated`}, `close the consumer`},
@@ -46,7 +46,7 @@ func TestReproduceCases(t *testing.T) {
 		{"only-member-gone.log", []string{`No setting helps a group without consumers`}, `partition-min`},
 		{"streams-closed.log", []string{`^REPRODUCED: shutdown without LeaveGroup`, `assumes deployment`}, `did not match`},
 		{"no-partitions.log", []string{`assigned no partition`}, `Try A`},
-		{"generation-restarts.log", []string{`no fault`}, `slow processing|crash in`},
+		{"generation-restarts.log", []string{`looks routine`}, `slow processing|crash in`},
 	} {
 		t.Run(c.logs, func(t *testing.T) {
 			args := []string{"reproduce", "-o", filepath.Join(t.TempDir(), "incident.toml")}

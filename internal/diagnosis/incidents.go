@@ -10,6 +10,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/internal/stable"
 	"simulate/sim/metrics"
@@ -283,7 +284,9 @@ func (d *diagnoser) ofFailedWrites(f *finding.Finding) bool {
 // ownCause reports whether a finding is an incident of its own, and no symptom of the worst one.
 func (d *diagnoser) ownCause(f *finding.Finding) bool {
 	leftForGap := d.findings[0].Title == noMembers && f.Rank > 0 && mayBeGraceful(&d.faults[f.Rank-1][0])
-	if leftForGap || d.precedesSelfFencing(f) {
+	lead := &d.findings[0]
+	toldByLead := f.Rank > 0 && d.faults[f.Rank-1][0].Detail == faultdetail.AfterAssignment && isFrequent(*lead) && lead.Rank == 0
+	if leftForGap || toldByLead || d.precedesSelfFencing(f) {
 		return false
 	}
 	return f.Root || d.isLesserSwings(f) || f.Rank > 0 && f.Rank != d.findings[0].Rank && f.Verdict != finding.Frequent

@@ -21,14 +21,13 @@ func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding
 	e := finding.Explanation{Name: c.Kind.String(), Cause: d.swings, Lines: c.Lines, Simulated: true, Swings: true}
 	offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize))
 	e.Fixes[0].Change += InBothDirections
-	busy := d.busyAfterAssignment()
-	if busy == nil {
-		e.Cause += " Check the lag per partition: one stalled consumer can also trigger a scale-up."
-	} else {
+	if busy := d.busyAfterAssignment(); busy != nil {
 		d.noteBusy(&e, busy)
 		e.Cause += " The lag from that can trigger the next scale-up."
+		return e
 	}
-	if busy == nil && stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
+	e.Cause += " Check the lag per partition: one stalled consumer can also trigger a scale-up."
+	if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
 		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(stop, incident.FaultSlow, false))
 	}
 	offer(&e, "short-lived consumers", "new consumers in running processes", d.client.fixes(answer.KeepConsumer))
