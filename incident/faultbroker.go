@@ -222,8 +222,12 @@ func (c *classifier) restartedInJoinPhase(f *Fault) int {
 		return -1
 	}
 	joins := c.newcomers[f.Client]
-	if len(joins) > 0 && c.clues[joins[0]].member == f.Member {
+	own, logged := c.added[f.Member]
+	for logged && len(joins) > 0 && (joins[0] == own || joins[0] < own && c.removedBefore(joins[0], own)) {
 		joins = joins[1:]
+	}
+	if len(joins) > 1 && c.removedBefore(joins[0], joins[1]) { // the later joins follow the replacement's own exit
+		joins = joins[:1]
 	}
 	if len(joins) != 1 || joins[0] > c.completed || elapsed(f.Since, f.At) > soonAfterLoad {
 		return -1
@@ -231,7 +235,6 @@ func (c *classifier) restartedInJoinPhase(f *Fault) int {
 	completes := func(from, to int) bool {
 		return from < to && slices.ContainsFunc(c.clues[from:to], ofKind(logs.Completing))
 	}
-	own, logged := c.added[f.Member]
 	startsPhase := c.clues[joins[0]+1].kind == logs.Preparing
 	if startsPhase || completes(joins[0], c.completed) || logged && !completes(own, joins[0]) {
 		return -1
@@ -277,12 +280,7 @@ func (c *classifier) succeed(f *Fault, from int) {
 		n += c.startsBeforeReturn(joins[n:], f)
 	}
 	next := c.clues[joins[n]]
-	stayed := func(join int) bool {
-		return !slices.ContainsFunc(c.clues[join:joins[n]], func(e clue) bool {
-			_, ends := e.removal()
-			return ends && e.member == c.clues[join].member
-		})
-	}
+	stayed := func(join int) bool { return !c.removedBefore(join, joins[n]) }
 	sharedID := func() bool { return next.name == "" && slices.ContainsFunc(joins[:n], stayed) }
 	if away := elapsed(f.At, next.at); away > longestAbsence || away > goneForGood && sharedID() {
 		return
@@ -294,6 +292,14 @@ func (c *classifier) succeed(f *Fault, from int) {
 	}
 	f.Successor, f.Until, f.Lines = next.member, next.at, append(f.Lines, next.place)
 	c.newcomers[f.Client] = slices.Delete(joins, n, n+1)
+}
+
+// removedBefore reports whether the member of a join was removed before a later clue.
+func (c *classifier) removedBefore(join, later int) bool {
+	return slices.ContainsFunc(c.clues[join:later], func(e clue) bool {
+		_, ends := e.removal()
+		return ends && e.member == c.clues[join].member
+	})
 }
 
 // awaitedBy returns the member with the same client ID whose eviction a join had to wait for, or "".

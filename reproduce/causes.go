@@ -154,7 +154,8 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		case onlySlow && !worst.Callback && t.draft.choices.batch == 0 && atOneTime(same) && diagnosis.SharedStall(g) != "":
 			worst.Detail, worst.Evidence = faultdetail.SharedStall, worst.Evidence+" "+diagnosis.SharedStall(g)
 		}
-		worst.Evidence = strings.TrimSpace(worst.Evidence + " " + diagnosis.UnlikeReturn(same, &worst))
+		unlike := cmp.Or(diagnosis.UnlikeReturn(same, &worst), diagnosis.ShorterWaits(same, &worst))
+		worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, unlike)
 		if len(all) == 0 {
 			worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, diagnosis.SinceDeployment(g, worst.Symptom))
 		}

@@ -37,7 +37,7 @@ func TestARunOfAFlappingGroupLeadsWithItsDowntime(t *testing.T) {
 	saveLogOfApp(t)
 
 	wantAll(t, screenOf(t, "run", "app.toml"), "DOWNTIME: scorer lost", "could not leave the group", "Other seeds average")
-	wantAll(t, screenOf(t, "analyze", "server.log"), "FREQUENT REBALANCES", "as under an autoscaler", "restart without LeaveGroup")
+	wantAll(t, screenOf(t, "analyze", "server.log"), "FREQUENT REBALANCES", "as under an autoscaler", "2 restart without")
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
 	wantAll(t, screen, "as under an autoscaler")
 	wantNone(t, screen, "group.instance.id")

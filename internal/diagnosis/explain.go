@@ -66,18 +66,48 @@ func UnlikeReturn(same []incident.Fault, f *incident.Fault) string {
 	}
 	other := first(same, func(o *incident.Fault) bool {
 		own, its := f.Until.Sub(f.At), o.Until.Sub(o.At)
-		return returned(o) && o.Client != f.Client && max(own, its) > 3*min(own, its)+time.Minute
+		return returned(o) && o.Client != f.Client && max(own, its) > 3*min(own, its)+30*time.Second
 	})
 	if other == nil {
 		return ""
 	}
-	return other.Client + " rejoined after " + rounded.Duration(other.Until.Sub(other.At)) + ", so its cause may differ."
+	return other.Client + " rejoined after " + rounded.Duration(other.Until.Sub(other.At)) + " instead of " +
+		rounded.Duration(f.Until.Sub(f.At)) + ", so its cause may differ."
+}
+
+// ShorterWaits says that the other late rejoins in same were much shorter than the worst one, or returns "".
+func ShorterWaits(same []incident.Fault, worst *incident.Fault) string {
+	isOpen := func(f incident.Fault) bool { return f.At == logs.NoTime || f.Until == logs.NoTime }
+	if len(same) < 2 || worst.Symptom != incident.SymptomLateJoin || slices.ContainsFunc(same, isOpen) {
+		return ""
+	}
+	var waits []time.Duration
+	for _, f := range same {
+		waits = append(waits, f.Until.Sub(f.At))
+	}
+	slices.Sort(waits)
+	if next := waits[len(waits)-2]; 5*next < worst.Until.Sub(worst.At) {
+		return "No other late rejoin took more than " + rounded.Duration(next) + "."
+	}
+	return ""
 }
 
 // inBurst reports whether an undecided expiry may share its cause with others at that time.
 func (d *diagnoser) inBurst(f *incident.Fault) bool {
 	undecided := f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 && f.Detail != incident.DetailRenamed
-	return undecided && f.Kinds[0] != incident.FaultSlow && (d.ClientView || d.expiredWithOthers(f))
+	return undecided && f.Kinds[0] != incident.FaultSlow && (d.ClientView || d.expiredWithOthers(f) && d.inLargestBurst(f))
+}
+
+// inLargestBurst reports whether no more members expired at another time. The cause of a burst describes only the largest.
+func (d *diagnoser) inLargestBurst(f *incident.Fault) bool {
+	expired := d.faultsThat(func(o *incident.Fault) bool { return o.Symptom == incident.SymptomExpired })
+	own := count(expired, func(o *incident.Fault) bool { return o.At.Sub(f.At).Abs() <= time.Second })
+	for i := own; i < len(expired); i++ {
+		if expired[i].At.Sub(expired[i-own].At) <= time.Second {
+			return false
+		}
+	}
+	return true
 }
 
 func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanation {

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -123,4 +124,42 @@ func TestTheOptionToTryActsOnTheLostNodeAndNotOnAPause(t *testing.T) {
 
 	wantAll(t, screenOf(t, "run", "app.toml"), "A) num.standby.replicas=1", "Try A")
 	wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), "After a crash, they wait up to 5m")
+}
+
+func TestTwoBurstsOfExpiriesAreToldApart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(30), fleetOf("streams", 4, "0s", false)+"\nconfig.num.stream.threads = 2",
+		eventAt("8m9s", "restart", `who = "app-1"`, "graceful = false", `down = "3m"`)+
+			eventAt("22m17s", "drop", `who = ["app-3", "app-4"]`, `for = "70s"`))
+
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "app-1", "so its cause may differ")
+	wantNone(t, screen, "4 sessions expired")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "so its cause may differ")
+}
+
+// A pod that is replaced during a stuck rebalance leaves a stale member, whose successor has joined already.
+func TestAStaleMemberDoesNotShiftLaterReturns(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "kafka = \"3\"\n"+underLoad(40), fleetOf("java-2.8", 5, "15s", false)+"\npod.kind = \"statefulset\"",
+		eventAt("4m11s", "pause", `who = "app-3"`, `for = "14s"`, `every = "7m"`, "times = 5")+
+			eventAt("19m50s", "slow-revoke", `who = "app-1"`, `for = "2m30s"`)+eventAt("20m2s", "rollout", `who = "app"`, `kind = "statefulset"`))
+
+	screen := screenOf(t, "analyze", "server.log", "--verbose")
+	wantAll(t, screen, "lost a member 5 times")
+	wantNone(t, screen, "rejoined 7m", "does not show it returning")
+}
+
+func TestReproduceSaysThatOtherWaitsWereShort(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for second, areShort := range map[string]bool{"20s": true, "2m": false} {
+		saveLog(t, underLoad(15), fleetOf("java", 4, "0s", false),
+			eventAt("3m", "stall", `who = "app-1"`, `for = "3m"`)+eventAt("3m5s", "scale", `who = "app"`, "to = 5")+
+				eventAt("9m", "stall", `who = "app-2"`, `for = "`+second+`"`)+eventAt("9m5s", "scale", `who = "app"`, "to = 6"))
+
+		screen := screenOf(t, "reproduce", "server.log", "-o", second+".toml")
+		if strings.Contains(screen, "No other late rejoin took more than") != areShort {
+			t.Errorf("second stall of %s: %s", second, screen)
+		}
+	}
 }
