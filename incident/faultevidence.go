@@ -283,7 +283,9 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteOpenJoin(all)
 	c.noteHiddenEvictions(all, g.course.assignments == assignmentsLogged)
 	all = c.noteAbsences(all)
-	noteWorkAfterAssignment(all, rounds)
+	if len(clients) == 0 { // a client's log tells a callback from a batch
+		noteWorkAfterAssignment(all, rounds)
+	}
 	brokerSaw := len(all) > 0
 	brokerSawWait := slices.ContainsFunc(all, func(f Fault) bool { return f.Symptom <= SymptomLateJoin })
 	var runs []*run
