@@ -26,7 +26,7 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 	memberLeads := lead.Verdict == finding.Stuck || lead.Verdict == finding.Eviction || lead.Verdict == finding.PollTimeout
 	if sizeChange.Detail == incident.DetailAutoscaled && memberLeads && len(all) > 0 && !onlyShutdowns {
 		// The scaling is the lesser cause, or only starts the rebalances that a member blocks.
-		if i := slices.IndexFunc(all, func(c Cause) bool { return slices.Index(c.Faults, incident.FaultDeployment) == 0 }); i >= 0 {
+		if i := slices.IndexFunc(all, isShutdown); i >= 0 {
 			all[i].Evidence, all[i].Detail, all[i].Count = sizeChange.Evidence, sizeChange.Detail, 1
 		}
 	} else if sizeChange.Evidence != "" && len(all) > 0 {
@@ -51,6 +51,13 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 			all[0].Evidence += diagnosis.UnreplacedHint(g, &s.story.ranked[0][0])
 		}
 	}
+	// analyze can rank the rebalances of a restart loop above the worst fault of a member.
+	if i := slices.IndexFunc(all, isShutdown); i > 0 && len(all[0].Faults) > 0 && lead.Verdict == finding.Frequent && o.Assume == "" {
+		if text, restarts := diagnosis.BeyondDeployment(x.incident); restarts {
+			loop := Cause{Faults: []incident.FaultKind{}, Count: all[i].Count, Evidence: text, Detail: faultdetail.Restarting}
+			all = slices.Insert(slices.Delete(all, i, i+1), 0, loop)
+		}
+	}
 	onlyUsualWaits := routine && !slices.ContainsFunc(all, func(c Cause) bool { return len(c.Faults) > 0 }) && onlyWaits
 	if len(s.story.faults) == 0 || onlyUsualWaits {
 		all = causeWithoutFault(g)
@@ -71,6 +78,8 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 	}
 	return all
 }
+
+func isShutdown(c Cause) bool { return slices.Index(c.Faults, incident.FaultDeployment) == 0 }
 
 // visitor describes the member behind the worst fault if it may belong to another application, or returns "".
 func (s *story) visitor(g *incident.Group) string {

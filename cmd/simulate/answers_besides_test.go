@@ -90,3 +90,26 @@ func TestAWaitForSlowCommitsNamesNoRequestInFlight(t *testing.T) {
 	wantAll(t, screen, "was late to rejoin")
 	wantNone(t, screen, "in flight")
 }
+
+func TestReproduceLeadsWithARestartLoopAsAnalyzeDoes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(35), fleetOf("java-2.8", 5, "0s", false),
+		eventAt("5m", "restart", `who = "app-5"`, `down = "20s"`, `every = "3m"`, "times = 9")+
+			eventAt("21m30s", "pause", `who = "app-3"`, `for = "25s"`))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "FREQUENT REBALANCES", "Only app-5 left")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "Cause Only app-5 left", "what keeps restarting", "pause")
+}
+
+func TestLateRequestsOfAnEvictedMemberDoNotCondemnStaticMembership(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	const config = "\nconfig = { num.stream.threads = 2, restore-time = \"40s\", num.standby.replicas = 1 }"
+	saveApp(t, underLoad(35), fleetOf("streams", 4, "jvm", false)+config,
+		eventAt("8m", "crash-loop", `who = "app-2"`, `up = "70s"`, `down = "20s"`, `until = "14m"`)+
+			eventAt("28m", "drop", `who = "app-4"`, `for = "70s"`))
+
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "static membership", "Try A")
+	wantNone(t, screen, "refuses requests")
+}

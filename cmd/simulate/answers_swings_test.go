@@ -42,3 +42,16 @@ func TestARunOfAFlappingGroupLeadsWithItsDowntime(t *testing.T) {
 	wantAll(t, screen, "as under an autoscaler")
 	wantNone(t, screen, "group.instance.id")
 }
+
+// Slow revoke callbacks delay the leaves, so that the next scale-up joins the same rebalance.
+func TestAnAutoscalerShowsAlthoughEachGenerationHasTheSameSize(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const head = "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 32, rate = \"400/s\" }]"
+	fleet := fleetOf("librdkafka", 5, "4s", false) + "\nper-record = \"10ms\"\non-revoke = \"20s\"\npod.kind = \"deployment\"\n"
+
+	saveLog(t, head, fleet+`autoscaler = { min = 3, max = 16, lag = 500, stabilization = "10s" }`, "")
+	wantAll(t, screenOf(t, "analyze", "server.log"), "FREQUENT REBALANCES", "while 3 stayed, as under an autoscaler")
+
+	saveLog(t, head, fleet, eventAt("2m", "rollout", `who = "app"`, `kind = "deployment"`, `every = "3m"`))
+	wantNone(t, screenOf(t, "analyze", "server.log"), "as under an autoscaler")
+}

@@ -121,6 +121,8 @@ func triggerRepair(r *reproduce.Reproduction) string {
 		return answer.Clause(clientOf(r), answer.PauseInsteadOfStop)
 	case faultdetail.Visitor:
 		return "if it is another application, " + answer.Clause(clientOf(r), answer.SeparateGroups)
+	case faultdetail.Restarting:
+		return "if they are restarts, " + answer.Clause(clientOf(r), answer.FindRestarts)
 	case faultdetail.Joins:
 		return "if consumers were added, " + answer.Clause(clientOf(r), answer.ScaleInSteps)
 	}

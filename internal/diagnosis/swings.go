@@ -224,7 +224,7 @@ func swings(g *incident.Group) string {
 		cycles = cyclesOf(all, 1)
 	} else if cycles < leastCycles {
 		if cycles = cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {
-			return ""
+			return turnover(g, slices.Max(all))
 		}
 	}
 	if !exceedsLosses(cycles, lossTimes(g)) {
@@ -235,6 +235,35 @@ func swings(g *incident.Group) string {
 	}
 	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
 		metrics.Times(cycles), slices.Min(all), slices.Max(all))
+}
+
+// turnover is swings for a group that shrinks and grows within one rebalance, so that its generations hide the change. It
+// has more client IDs than members, unlike a loop of poll timeouts, and some members that always stay, unlike deployments.
+func turnover(g *incident.Group, size int) string {
+	const together = 10 * time.Second
+	var leaves []logs.Instant
+	clients := map[string]bool{}
+	for _, m := range g.Fleet {
+		if clients[incident.ClientOf(m.ID)] = true; m.Left != logs.NoTime && !m.Evicted {
+			leaves = append(leaves, m.Left)
+		}
+	}
+	slices.Sort(leaves)
+	cycles := 0
+	for rest := leaves; len(rest) > 0; {
+		n, _ := slices.BinarySearch(rest, rest[0].Add(together))
+		if rest = rest[n:]; n >= max(leastStep, size/2) {
+			cycles++
+		}
+	}
+	if cycles < loopCount || len(clients) <= size || !exceedsLosses(cycles, lossTimes(g)) {
+		return ""
+	}
+	stayed := count(g.Fleet, func(m *incident.Member) bool { return m.Left == logs.NoTime && m.Joined < leaves[0] })
+	if stayed == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Most members left together %s and others joined, while %d stayed, as under an autoscaler.", metrics.Times(cycles), stayed)
 }
 
 // newestLeave reports whether the members that leave are almost always the newest, while older ones stay. An autoscaler removes

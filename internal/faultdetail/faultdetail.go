@@ -93,6 +93,9 @@ const AfterAssignment = StillDown - 1
 // Visitor marks a member that may belong to another application. Only the causes of a reproduction have it.
 const Visitor = AfterAssignment - 1
 
+// Restarting marks repeated restarts that outrank the fault that the runs test. Only the causes of a reproduction have it.
+const Restarting = Visitor - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

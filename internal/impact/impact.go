@@ -407,7 +407,7 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 		failures = 0
 	}
 	// An evicted static member's late requests are fenced too. If no consumer fails, that does not outweigh a large gain.
-	if halvesDowntime := down.After < down.Before/2; failures == 0 && (trend(Fenced) < 0 || !halvesDowntime) {
+	if savesAQuarter := down.After < down.Before*3/4; failures == 0 && (trend(Fenced) < 0 || !savesAQuarter) {
 		failures = trend(Fenced)
 	}
 	if lag > 0 && downtime == 0 {
