@@ -84,6 +84,23 @@ func (v *view) growths() []growth {
 	return all
 }
 
+// scaleUps returns the sizes that the scripted demand of autoscalers calls for.
+func (v *view) scaleUps() (all []growth) {
+	for i := range v.Fleets {
+		f, size := &v.Fleets[i], v.startingSizes()
+		if f.Autoscaler == nil {
+			continue
+		}
+		for _, d := range f.Autoscaler.Demand {
+			size[f.Name] = max(size[f.Name], min(f.Autoscaler.Max, d.Percent/100))
+		}
+		if g := v.groupOf(f); size[f.Name] > f.Count {
+			all = append(all, growth{g, v.sizeOf(g, size), size[f.Name], fleetKey(i, "autoscaler"), "fleet." + f.Name + ".autoscaler.max"})
+		}
+	}
+	return all
+}
+
 // startingSizes returns the number of processes of each fleet before any event.
 func (v *view) startingSizes() map[string]int {
 	size := map[string]int{}
@@ -165,7 +182,7 @@ func (v *view) maxSize(g group) (key string, limit int) {
 }
 
 func groupMaxSize(v *view) {
-	for _, g := range append(v.growths(), v.surges()...) {
+	for _, g := range slices.Concat(v.growths(), v.surges(), v.scaleUps()) {
 		if key, limit := v.maxSize(g.group); g.members > limit {
 			v.report(g.path, cure{"raise the limit, or run fewer members", "broker." + key + "=" + strconv.Itoa(g.members)},
 				"group %s reaches %s, but %s is %d. The last members to join get GROUP_MAX_SIZE_REACHED, and their poll() throws", g.name, metrics.Plural(g.members, "member"), key, limit)

@@ -31,7 +31,7 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 		}
 	} else if sizeChange.Evidence != "" && len(all) > 0 {
 		all = slices.Insert(all, 0, sizeChange)
-	} else if visitor := s.story.visitor(g); visitor != "" && o.Assume == "" && len(all) > 0 {
+	} else if visitor := s.story.visitor(g, lead); visitor != "" && o.Assume == "" && len(all) > 0 {
 		all = slices.Insert(all, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: visitor, Detail: faultdetail.Visitor})
 	} else if f := lead.Unlisted; f != nil && o.Assume == "" && len(all) > 0 && !slices.Contains(all[0].Faults, f.Kinds[0]) {
 		all = slices.Insert(all, 0, Cause{Faults: f.Kinds, Count: 1, Evidence: f.Evidence, Detail: faultdetail.Unlisted})
@@ -81,12 +81,15 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 
 func isShutdown(c Cause) bool { return slices.Index(c.Faults, incident.FaultDeployment) == 0 }
 
-// visitor describes the member behind the worst fault if it may belong to another application, or returns "".
-func (s *story) visitor(g *incident.Group) string {
-	if len(s.ranked) == 0 {
-		return ""
+// visitor describes the member behind the worst fault, or behind frequent rebalances, if it may belong to another application.
+// It returns "" otherwise.
+func (s *story) visitor(g *incident.Group, lead *finding.Finding) string {
+	for n, same := range s.ranked {
+		if text := diagnosis.Visitor(g, &same[0]); text != "" && (n == 0 || lead.Verdict == finding.Frequent) {
+			return text
+		}
 	}
-	return diagnosis.Visitor(g, &s.ranked[0][0])
+	return ""
 }
 
 // causesOfFaults returns a cause for each kind of fault in the logs.

@@ -38,6 +38,8 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		return false, "Not for this cause: it saves " + amount + unit + ", but only while the crashes go on."
 	case worth && s.gainsByTiming(ctx, classic, consumer):
 		return false, "Not for this cause: it saves " + amount + unit + ", but not with a longer network fault."
+	case worth && s.cause != nil && s.cause.Advises(answer.RaiseMaxSize):
+		return false, "Not for this cause: it saves " + amount + unit + ", but only because it has another size limit."
 	case worth && s.cause != nil && s.cause.Advises(answer.UndoChange):
 		return false, "Not for this cause: it saves " + amount + unit + ", but undo the event's change first."
 	case worth && s.waitsForMetadata():

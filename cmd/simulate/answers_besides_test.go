@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strconv"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -112,4 +113,21 @@ func TestLateRequestsOfAnEvictedMemberDoNotCondemnStaticMembership(t *testing.T)
 	screen := screenOf(t, "run", "app.toml")
 	wantAll(t, screen, "static membership", "Try A")
 	wantNone(t, screen, "refuses requests")
+}
+
+// The coordinator refuses the last missing member, and the join phase then lasts until a timer ends it.
+func TestAnAutoscalerThatExceedsTheGroupSizeIsTheOnlyFault(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "broker = { \"group.max.size\" = 8 }\n"+underLoad(20), fleetOf("java", 6, "10s", false)+`
+pod.kind = "deployment"
+autoscaler = { min = 6, max = 12, demand = [{ at = "0s", members = 6 }, { at = "10m", members = 12 }] }`, "")
+
+	var screens string
+	for seed := range 8 { // the order of the joins decides whether the rebalance waits
+		screens += screenOf(t, "run", "app.toml", "--no-verify", "--seed", strconv.Itoa(seed))
+	}
+	wantAll(t, screens, "GROUP_MAX_SIZE_REACHED", "only for a timer")
+	wantNone(t, screens, "short timeout", "to let more members join")
+	wantAll(t, flatOutput("lint", "app.toml"), "group-max-size", "reaches 12 members")
+	wantNone(t, flatOutput("lint", "app.toml", "--set", "fleet.app.autoscaler.max=8"), "group-max-size")
 }

@@ -73,6 +73,12 @@ func TestAJobThatSharesTheGroupIsNamed(t *testing.T) {
 		wantAll(t, screenOf(t, "analyze", "server.log"), "may share the group.id", "Use a separate group")
 		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", exit+".toml"), "use a separate group", "No setting is rated")
 	}
+	pause := eventAt("22m", "pause", `who = "app-3"`, `for = "60s"`)
+	saveLog(t, head, fleetOf("java", 4, "0s", false), job("report", "stop")+pause)
+	screen := screenOf(t, "reproduce", "server.log", "-o", "pause.toml")
+	wantAll(t, screen, "use a separate group")
+	wantNone(t, screen, "autoscaler")
+
 	saveLog(t, head, fleetOf("java", 4, "0s", false), job("app-canary", "kill"))
 	wantNone(t, screenOf(t, "analyze", "server.log"), "share the group.id")
 }
@@ -91,7 +97,10 @@ func TestAStaticJoinerIsNotBlamedForTheWait(t *testing.T) {
 }
 
 func TestAStaticMemberThatExpiresForGoodMayBeSlow(t *testing.T) {
-	seedsKeepTheLaws(t, 129000264)
+	t.Chdir(t.TempDir())
+	saveLog(t, "kafka = \"3\"\n"+underLoad(15), fleetOf("java-2.8", 4, "0s", true), eventAt("3m", "stall", `who = "app-2"`, `for = "1h"`))
+
+	wantAll(t, screenOf(t, "analyze", "server.log", "--verbose"), "slow processing")
 }
 
 func TestAnEvictionCountsInOneIncident(t *testing.T) {
@@ -111,7 +120,7 @@ func TestARunNamesTheKillThatEndsACallback(t *testing.T) {
 	const rollout = "[[event]]\nat = \"5m\"\ndo = \"rollout\"\nwho = \"app\"\nkind = \"deployment\""
 
 	saveApp(t, underLoad(15), fleet+`pod = { kind = "deployment", grace = "20s" }`, rollout)
-	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "grace period")
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "It was killed when its grace period expired")
 	saveApp(t, underLoad(15), fleet+`pod = { kind = "deployment", grace = "5m" }`, rollout)
 	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), "killed when its grace period")
 }

@@ -235,7 +235,10 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		d.stops = loggedShutdowns(g)
 		d.leaves = d.stops
 	}
-	d.restartLoop, d.swings, d.gap = d.keepsRestarting(), swings(g), d.emptyGap()
+	d.restartLoop, d.gap = d.keepsRestarting(), d.emptyGap()
+	if len(d.leaves) == 0 || d.onlyLeaver() == "" || Visitor(g, &d.leaves[0]) == "" { // a visitor changes the size too
+		d.swings = swings(g)
+	}
 	if d.shrunk = d.notReplaced(); !d.restartLoop {
 		if d.shrunk = slices.Concat(d.neverStarted(), d.drained(), d.shrunk); !d.keepsRebalancingAfterGap() {
 			d.shrunk = append(d.shrunk, d.longEmpty()...)

@@ -62,6 +62,7 @@ type group struct {
 	syncing   *span           // the time for which a fault delays the current assignment
 	removed   *Occurrence     // the cause of the latest removal
 	evicted   *Occurrence     // the same, of a running process
+	refused   *Occurrence     // the latest refusal at group.max.size, which can leave a join phase to its timers
 	empty     bool
 	holder    *member       // of the instance ID that was last refused to another member
 	began     clock.Time    // of the latest rebalance
@@ -314,6 +315,8 @@ func (f *Fold) removed(e *trace.Event, g *group, m *member) *Occurrence {
 		p.why = p.reason(e.At)
 	case e.Reason == trace.NewMemberExpired && p.stop == nil && p.blocker(e.At, Noticeable) != nil:
 		p.why = p.blocker(e.At, Noticeable)
+	case e.Reason == trace.NewMemberExpired && g.refused != nil && g.refused.At >= g.began:
+		p.why = g.refused
 	case !p.timedOut:
 		if o := p.cutOff(f.fleetOf(p), since, e.At); o != nil && e.Reason == trace.SessionExpired {
 			p.why = o

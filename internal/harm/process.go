@@ -455,7 +455,10 @@ func (p *process) behindError(e *trace.Event) *Occurrence {
 		}
 		own.Kind = answer.DuplicateID
 		return own
-	case wire.InconsistentGroupProtocol, wire.InvalidSessionTimeout, wire.GroupMaxSizeReached, wire.UnsupportedAssignor, wire.GroupIDNotFound:
+	case wire.GroupMaxSizeReached:
+		p.group.refused = own
+		return own
+	case wire.InconsistentGroupProtocol, wire.InvalidSessionTimeout, wire.UnsupportedAssignor, wire.GroupIDNotFound:
 		return own
 	}
 	var timeout *Occurrence

@@ -125,6 +125,8 @@ func (t *teller) waiting(chain []trace.Link) string {
 	first := &chain[0]
 	wait := t.from + t.tense("waited", "waits")
 	switch {
+	case first.Because == trace.CauseDelay && t.stay.Generation > 0: // the trace also says so after a refusal at group.max.size
+		return wait + " only for a timer (group.initial.rebalance.delay.ms, if the group was empty)"
 	case first.Because == trace.CauseDelay:
 		return wait + " for group.initial.rebalance.delay.ms, to let more members join"
 	case first.On == trace.OwesCoordinator:
@@ -415,6 +417,8 @@ func FreedWords(s *metrics.Stuck) string {
 	switch f.Reason {
 	case trace.JoinPhaseComplete:
 		switch {
+		case f.Delayed && s.Generation > 0:
+			return "the timer elapsed"
 		case f.Delayed:
 			return trace.TimerDelay + " elapsed"
 		case f.Who == "":

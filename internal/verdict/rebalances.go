@@ -123,7 +123,7 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	switch {
 	case w.Of.Restored, w.Of.Kind == answer.LivenessProbe:
 		activity = g.happened(w.Of)
-	case blocker.Because == trace.CauseDelay:
+	case blocker.Because == trace.CauseDelay && !g.wasStable(w.Since):
 		activity, ending = g.initialDelay(w.Stuck, &blocker, ending)
 	case isBacklog(w):
 		activity = g.happened(w.Of) + " That left a backlog: " + activity
@@ -178,6 +178,11 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		g.reconciling(f, fault, w.Stuck, &blocker)
 	}
 	return f
+}
+
+// wasStable reports whether the group left Stable at a time.
+func (g *group) wasStable(until clock.Time) bool {
+	return slices.ContainsFunc(g.Transitions, func(t metrics.Transition) bool { return t.At == until && t.From == wire.Stable })
 }
 
 // initialDelay explains a first join phase that waited for no member. The trace does not record each extension.
