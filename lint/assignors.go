@@ -185,7 +185,11 @@ func oneStepAssignorChange(v *view) {
 				continue
 			}
 			if others := v.stay(e, f, running); others != nil && comes != nil && len(common(others, comes)) == 0 {
-				v.report(v.changeOf(i), cure{instead: assignorSteps(f, others, comes)},
+				steps := assignorSteps(f, others, comes)
+				if slices.Equal(comes, clientAssignors(&f.Plan)) && slices.Equal(comes, running[f.Name]) { // another fleet differs
+					steps = "give all members a common assignor, or give each application its own group"
+				}
+				v.report(v.changeOf(i), cure{instead: steps},
 					"%s restarts with %s while other members of group %s list %s. Restarted members get "+
 						"INCONSISTENT_GROUP_PROTOCOL until the last old member is gone", f.Name, strings.Join(comes, ", "), f.Plan.Group, strings.Join(others, ", "))
 			}

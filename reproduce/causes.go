@@ -53,7 +53,8 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 	}
 	// analyze can rank the rebalances of a restart loop above the worst fault of a member.
 	if i := slices.IndexFunc(all, isShutdown); i > 0 && len(all[0].Faults) > 0 && lead.Verdict == finding.Frequent && o.Assume == "" {
-		if text, restarts := diagnosis.BeyondDeployment(x.incident); restarts {
+		outnumbers := all[i].Count > all[0].Count && !slices.Contains(all[0].Faults, incident.FaultDeployment)
+		if text, restarts := diagnosis.BeyondDeployment(x.incident); restarts && outnumbers {
 			loop := Cause{Faults: []incident.FaultKind{}, Count: all[i].Count, Evidence: text, Detail: faultdetail.Restarting}
 			all = slices.Insert(slices.Delete(all, i, i+1), 0, loop)
 		}

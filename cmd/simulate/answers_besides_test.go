@@ -131,3 +131,43 @@ autoscaler = { min = 6, max = 12, demand = [{ at = "0s", members = 6 }, { at = "
 	wantAll(t, flatOutput("lint", "app.toml"), "group-max-size", "reaches 12 members")
 	wantNone(t, flatOutput("lint", "app.toml", "--set", "fleet.app.autoscaler.max=8"), "group-max-size")
 }
+
+func TestAPlannedStopDoesNotMakeAPollLoopARestartLoop(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"45m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"12/s\" }]", fleetOf("kafka-python", 6, "0s", false)+`
+per-record = "250ms"
+config = { max.poll.interval.ms = 90000, enable.auto.commit = false }`, eventAt("8m", "stop", `who = "app"`)+eventAt("12m", "start", `who = "app"`))
+
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "REPRODUCED: slow processing")
+	wantNone(t, screen, "what keeps restarting")
+}
+
+func TestAnalyzeListsAnEvictionLongAfterFailedWrites(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "brokers.count = 3\n"+underLoad(35), fleetOf("kafka-go", 5, "go", false)+"\npod.kind = \"deployment\"",
+		eventAt("10m", "slow-append", `append = "7s"`, `for = "3m"`)+eventAt("10m30s", "rollout", `who = "app"`, `kind = "deployment"`)+
+			eventAt("25m", "pause", `who = "any(app)"`, `for = "40s"`))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "BROKER ERROR", "Other incidents", "00:25:")
+}
+
+func TestRestartsOfStaticMembersDoNotShrinkAGroup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(30), fleetOf("spring", 4, "10s", true),
+		eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "20s"`)+eventAt("20m", "kill", `who = "app-1"`))
+
+	wantNone(t, screenOf(t, "analyze", "server.log"), "also shrank")
+}
+
+func TestLintAdvisesNoRollingRestartsForAnotherLibrary(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const canary = "[[fleet]]\nname = \"canary\"\ngroup = \"app\"\nclient = \"kafkajs\"\ntopics = [\"t\"]\nstart.at = \"10m20s\"\n"
+	saveApp(t, underLoad(20), fleetOf("java", 4, "0s", false),
+		canary+eventAt("10m", "stop", `who = "app"`)+eventAt("11m", "start", `who = "app"`))
+
+	screen := flatOutput("lint", "app.toml")
+	wantAll(t, screen, "give each application its own group")
+	wantNone(t, screen, "two rolling restarts")
+}

@@ -241,7 +241,8 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 		// Old libraries give no reason for a leave, so a member that left and returned may have had a poll timeout.
 		maybeSlow := f.Symptom == incident.SymptomLeft && f.Successor != "" && slices.Contains(f.Kinds, incident.FaultSlow) && !slowListed
 		isNew := !slices.ContainsFunc(named, func(o *incident.Fault) bool {
-			return slices.Equal(o.Kinds, f.Kinds) && (f.Detail != faultdetail.Loop || o.Detail == f.Detail)
+			outlastsWrites := o.Detail == incident.DetailWrites && f.Detail != o.Detail && removal(f) && f.At.Sub(o.At).Abs() > betweenChanges
+			return slices.Equal(o.Kinds, f.Kinds) && (f.Detail != faultdetail.Loop || o.Detail == f.Detail) && !outlastsWrites
 		})
 		harmful := removal(f) || ownWait || maybeSlow
 		if isNew && !f.Outage && (unwitnessed(f) || f.Symptom == incident.SymptomPollTimeout || len(reported) > 0 && harmful) {

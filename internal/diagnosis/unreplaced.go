@@ -65,7 +65,11 @@ func (d *diagnoser) noteHalved(f *finding.Finding) {
 		// A replacement can join before the member that it replaces has left.
 		from, to := stops[0].At.Add(-2*aftermath), stops[len(stops)-1].At
 		replaces := func(m *incident.Member) bool { return m.Joined >= from && m.Joined.Sub(to) < betweenChanges }
-		if lost := len(stops) - count(d.Fleet, replaces); lost >= max(2, d.Members) {
+		lost := len(stops) - count(d.Fleet, replaces)
+		if before := d.sizeBefore(stops[0].At); before > 0 { // a static member returns without a logged join
+			lost = min(lost, before-d.Members)
+		}
+		if lost >= max(2, d.Members) {
 			f.Cause += fmt.Sprintf(" The group also shrank by %d members and ends with %d, so check its lag.", lost, d.Members)
 			return
 		}
