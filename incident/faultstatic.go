@@ -32,7 +32,11 @@ func noteRetired(all []Fault, joined map[string]logs.Instant) {
 			continue
 		}
 		_, static := joined[f.Client]
-		renamed := newInstances(joined, f, 2*usualGroupSession+f.blocked) > 0
+		before := 2*usualGroupSession + f.blocked
+		if f.UsesConsumerProtocol() && f.Kinds[0] == FaultDeployment { // it left one session earlier
+			before = max(before, f.For+usualGroupSession)
+		}
+		renamed := newInstances(joined, f, before) > 0
 		// A classic static member shuts down without a trace in the broker's log.
 		untraced := f.Protocol == wire.ClassicProtocol && f.Kinds[0] == FaultCrash && len(f.Kinds) > 2
 		switch stopped := slices.Contains(f.Kinds, FaultDeployment); {

@@ -79,6 +79,12 @@ func TestAJobThatSharesTheGroupIsNamed(t *testing.T) {
 	wantAll(t, screen, "use a separate group")
 	wantNone(t, screen, "autoscaler")
 
+	// Without reasons, a job that runs every five minutes has the rhythm of the default poll interval.
+	python := strings.NewReplacer("count = 1", "client = \"kafka-python\"", `every = "4m"`, `every = "5m"`, `"8m"`, `"9m"`)
+	saveLog(t, head, fleetOf("java", 4, "0s", false), python.Replace(job("report", "stop")))
+	wantNone(t, screenOf(t, "run", "app.toml"), "has not recovered", "readiness probe")
+	wantNone(t, screenOf(t, "analyze", "server.log"), "Possible poll timeout", "stop polling")
+
 	saveLog(t, head, fleetOf("java", 4, "0s", false), job("app-canary", "kill"))
 	wantNone(t, screenOf(t, "analyze", "server.log"), "share the group.id")
 }
@@ -171,4 +177,16 @@ func TestReproduceSaysThatOtherWaitsWereShort(t *testing.T) {
 			t.Errorf("second stall of %s: %s", second, screen)
 		}
 	}
+}
+
+func TestNewInstanceIDsShowDespiteALongGroupSession(t *testing.T) {
+	t.Chdir(t.TempDir())
+	head := "broker = { \"group.consumer.max.session.timeout.ms\" = \"10m\" }\n" + underLoad(30)
+	fleet := fleetOf("librdkafka", 4, "5s", true) + "\nconfig = { group.protocol = \"consumer\", consumer.session.timeout.ms = \"5m\" }\n"
+
+	saveLog(t, head, fleet, rolloutOf("deployment"))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "Deployment with new instance IDs", "Use a StatefulSet")
+
+	saveLog(t, head, fleet, eventAt("8m", "scale", `who = "app"`, "to = 6")+eventAt("15m", "stop", `who = "app-1"`))
+	wantNone(t, screenOf(t, "analyze", "server.log"), "new instance IDs")
 }

@@ -236,7 +236,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		d.leaves = d.stops
 	}
 	d.restartLoop, d.gap = d.keepsRestarting(), d.emptyGap()
-	if len(d.leaves) == 0 || d.onlyLeaver() == "" || Visitor(g, &d.leaves[0]) == "" { // a visitor changes the size too
+	if !d.onlyVisitorLeft() { // it changes the size too
 		d.swings = swings(g)
 	}
 	if d.shrunk = d.notReplaced(); !d.restartLoop {

@@ -101,7 +101,7 @@ func (d *diagnoser) pollTimeoutsExplainEvictions() bool {
 func (d *diagnoser) pollTimeout() findings {
 	late := d.cause(incident.PollTimeouts)
 	switch {
-	case late == nil, late.Possible && (d.evictions.count > 0 || d.drained() != nil || d.swings != ""):
+	case late == nil, late.Possible && (d.evictions.count > 0 || d.drained() != nil || d.swings != "" || d.onlyVisitorLeft()):
 		return nil
 	case late.Possible:
 		return found(finding.PollTimeout, "probably loses members that stop polling", d.fromCause(late, false))

@@ -48,12 +48,20 @@ func application(client string) string {
 	return client
 }
 
+func (d *diagnoser) onlyVisitorLeft() bool {
+	return d.onlyLeaver() != "" && Visitor(d.Group, &d.leaves[0]) != ""
+}
+
 // noteVisitor puts a shared group.id first among the explanations for the loss of a member.
 func (d *diagnoser) noteVisitor(e *finding.Explanation, f *incident.Fault) {
 	text := Visitor(d.Group, f)
 	if text == "" {
 		return
 	}
-	e.Cause = AsSecondSentence(e.Cause, text)
+	if late := d.cause(incident.PollTimeouts); late != nil && late.Possible && e.Name == late.Kind.String() {
+		e.Cause = text // a job that runs every five minutes has the rhythm of a poll timeout
+	} else {
+		e.Cause = AsSecondSentence(e.Cause, text)
+	}
 	offerFirst(e, "another application", "its host in kafka-consumer-groups.sh --members", d.client.fixes(answer.SeparateGroups))
 }

@@ -124,8 +124,10 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		// Only the shared group makes regular work a fault, unless that work expires its own member's session in any group.
 		ownExpiry := func(r harm.Removal) bool { return r.Who == r.Of.Who && harm.BySession(r.Eviction) }
 		blocks := fault.Kind == answer.SlowBatch && len(fault.Waits) > 0 && !slices.ContainsFunc(fault.Removals, ownExpiry)
-		comesAndGoes := fault.Kind.Exits() && len(fault.OccurrencesOf(fault.Worst().Who)) > 2
-		if blocks || comesAndGoes || fault.Kind == answer.TopicChange {
+		if comesAndGoes(fault) { // no replacement is meant to take over
+			f.Fixes = slices.DeleteFunc(f.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.StaggerRollout })
+		}
+		if blocks || comesAndGoes(fault) || fault.Kind == answer.TopicChange {
 			place = 0
 		}
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)
@@ -188,6 +190,11 @@ func (g *group) misleadingFigure(fault *harm.Fault) string {
 	return ""
 }
 
+// comesAndGoes reports whether the process of a fault exited several times.
+func comesAndGoes(fault *harm.Fault) bool {
+	return fault.Kind.Exits() && len(fault.OccurrencesOf(fault.Worst().Who)) > 2
+}
+
 // idlesOwnTopics reports whether most of the downtime after the exits of a fleet's only process is on topics that it alone reads.
 func (g *group) idlesOwnTopics(fault *harm.Fault, f *scenario.Fleet) bool {
 	if !fault.Kind.Exits() || f.Count > 1 || g.otherApplication(fault) == "" {
@@ -205,7 +212,7 @@ func (g *group) idlesOwnTopics(fault *harm.Fault, f *scenario.Fleet) bool {
 			idle += time.Duration(t.Partitions) * o.For()
 		}
 	}
-	return 3*idle > 2*fault.Downtime
+	return 2*idle > fault.Downtime
 }
 
 func fetchesInCallback(p *consumers.Plan) bool {

@@ -342,7 +342,10 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 	if o.For() > g.report.Scenario.StuckAfter || o.Open && o.For() >= harm.Noticeable {
 		f.Level = answer.Bad
 	}
-	if o.Open {
+	if fleet := g.subject(fault).Fleet(); fleet != nil && comesAndGoes(fault) && g.idlesOwnTopics(fault, fleet) {
+		f.Summary = g.name + " lost " + textfmt.PartitionMinutes(fault.Downtime) + " partition-minutes while " +
+			textfmt.Short(fleet.Name) + " kept joining and leaving"
+	} else if o.Open {
 		f.Brief, f.Summary, f.Unrecovered = "partitions still not consumed at the end", f.Summary+notRecovered, true
 	}
 	if mean < o.Partitions {
