@@ -20,7 +20,7 @@ type hypothesis struct {
 	rivals []incident.FaultKind // the kinds that have a hypothesis of their own
 
 	minorLeaves bool // leaves keep their likeliest cause
-	worseFault  bool // the logs show more than leaves
+	worseFault  bool // the logs show more than leaves, or leaves with the timing of poll timeouts
 	oneHang     bool // see hasOneHang
 	clientGiven bool // so the hypothesis cannot assume another library
 }
@@ -153,6 +153,7 @@ func hasOneHang(g *incident.Group, faults []incident.Fault) bool {
 func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeaves bool) ([]hypothesis, error) {
 	worseFault := slices.ContainsFunc(ranked, func(same []incident.Fault) bool { return same[0].Symptom <= incident.SymptomLateJoin })
 	minorLeaves := plainLeaves && worseFault
+	worseFault = worseFault || len(ranked) > 0 && len(ranked[0]) > 1 && diagnosis.LeftAtPollTimeout(ranked[0][0])
 	var kinds, possible []incident.FaultKind
 	for _, same := range ranked {
 		minor := minorLeaves && same[0].Symptom == incident.SymptomLeft || briefBesideRemoval(ranked, same)
@@ -261,7 +262,7 @@ func (s *story) attachFaults() {
 }
 
 // survives reports whether a run fits the log about as well as the best one. A race can cost a true hypothesis a
-// rebalance or two, but not an eviction or a stuck rebalance. A deployment has to have the log's shorter waits too.
+// rebalance or two, but not a stuck rebalance. A deployment has to have the log's shorter waits too.
 func (t *trial) survives(best *trial) bool {
 	if t == nil || t.score.waits > best.score.waits && (t.draft.choices.kind == incident.FaultDeployment || t.lacksStuckRebalance()) {
 		return false
@@ -269,7 +270,18 @@ func (t *trial) survives(best *trial) bool {
 	if t != best && t.draft.needsTinyTimeout() {
 		return false
 	}
-	return t.score.removals <= best.score.removals && t.score.miscount <= best.score.miscount+2+t.rebalances.Logged/5
+	return t.wrongRemovals() <= best.wrongRemovals() && t.score.miscount <= best.score.miscount+2+t.rebalances.Logged/5
+}
+
+// wrongRemovals is by how many the evictions and leaves differ from the log, apart from races. In a loop of poll timeouts,
+// a batch begins right after an assignment. A scripted stall that is a moment early ends in an expiry instead of a leave.
+func (t *trial) wrongRemovals() int {
+	const overrunsPerRace, leastLoop = 5, 10
+	overruns := len(t.draft.overruns())
+	if t.draft.choices.kind != incident.FaultSlow || overruns < leastLoop {
+		return t.score.removals
+	}
+	return max(0, t.score.removals-2*(overruns/overrunsPerRace)) // a race costs one removal of each kind
 }
 
 // needsTinyTimeout reports whether a draft assumes a timeout below the shortest session timeout that brokers allow by default.

@@ -188,7 +188,7 @@ func choose(searches []*search) *search {
 		if s.best == nil {
 			return math.MaxInt
 		}
-		return slices.Index([]Verdict{Reproduced, Approximated, PartlyReproduced, NotReproduced}, s.best.verdict()) + s.best.score.removals
+		return slices.Index([]Verdict{Reproduced, Approximated, PartlyReproduced, NotReproduced}, s.best.verdict()) + s.best.wrongRemovals()
 	}
 	return slices.MinFunc(searches, func(a, b *search) int { return cmp.Compare(rank(a), rank(b)) })
 }

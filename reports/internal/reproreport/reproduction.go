@@ -125,6 +125,12 @@ func titles(c *reproduce.Cause) string {
 	return strings.Join(all, "")
 }
 
+// sameWords reports whether two titles list the same faults, in any order.
+func sameWords(a, b string) bool {
+	words := func(s string) []string { return slices.Sorted(strings.FieldsSeq(strings.ReplaceAll(s, ",", ""))) }
+	return slices.Equal(words(a), words(b))
+}
+
 // verdict also handles a Reproduction that a caller built without one.
 func verdict(r *reproduce.Reproduction) reproduce.Verdict {
 	switch {
@@ -206,7 +212,7 @@ func (p *page) cause() {
 	}
 	var others []string
 	for _, c := range r.Causes[len(texts):] {
-		if title := titles(&c); title != "" && title != titles(&r.Causes[0]) && !slices.Contains(others, title) {
+		if title := titles(&c); title != "" && !sameWords(title, titles(&r.Causes[0])) && !slices.Contains(others, title) {
 			others = append(others, title)
 		}
 	}
