@@ -55,3 +55,18 @@ func TestAnAutoscalerShowsAlthoughEachGenerationHasTheSameSize(t *testing.T) {
 	saveLog(t, head, fleet, eventAt("2m", "rollout", `who = "app"`, `kind = "deployment"`, `every = "3m"`))
 	wantNone(t, screenOf(t, "analyze", "server.log"), "as under an autoscaler")
 }
+
+func TestOneConsumerThatKeepsLeavingIsNoAutoscaler(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 101))
+	for range testenv.Scale(2, 12) {
+		client, count := []string{"kafka-python", "librdkafka", "java-2.8"}[draw.IntN(3)], 5+draw.IntN(3)
+		planned := eventAt("4m", "scale", `who = "app"`, fmt.Sprintf("to = %d", count-1-draw.IntN(3)))
+		stalls := eventAt("10m", "stall", `who = "app-2"`, fmt.Sprintf(`for = "%ds"`, 70+draw.IntN(30)), `every = "3m"`)
+		saveLog(t, underLoad(40), fleetOf(client, count, "0s", false)+"\nconfig.max.poll.interval.ms = 60000", planned+stalls)
+
+		screen := screenOf(t, "analyze", "server.log")
+		wantAll(t, screen, "poll timeout")
+		wantNone(t, screen, "as under an autoscaler")
+	}
+}

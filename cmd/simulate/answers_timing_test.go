@@ -190,3 +190,34 @@ func TestNewInstanceIDsShowDespiteALongGroupSession(t *testing.T) {
 	saveLog(t, head, fleet, eventAt("8m", "scale", `who = "app"`, "to = 6")+eventAt("15m", "stop", `who = "app-1"`))
 	wantNone(t, screenOf(t, "analyze", "server.log"), "new instance IDs")
 }
+
+// The remaining consumers cannot keep up, so each batch is full and begins right after an assignment.
+func TestReproduceKeepsSlowProcessingForAPollLoopAfterAScaleDown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 102))
+	for i := range testenv.Scale(1, 8) {
+		count := 4 + draw.IntN(3)
+		head := fmt.Sprintf("duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"%d/min\" }]", (count-1)*(330+draw.IntN(40)))
+		saveLog(t, head, fleetOf("kafka-python", count, "0s", false)+"\nper-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000",
+			eventAt("4m", "stop", fmt.Sprintf(`who = "app-%d"`, count)))
+
+		path := fmt.Sprintf("incident%d.toml", i)
+		screen := screenOf(t, "reproduce", "server.log", "-o", path)
+		wantAll(t, screen, "(assumes slow-processing)", "batch")
+		wantNone(t, screen, "less likely cause", "Also: deployment or slow processing")
+	}
+}
+
+func TestAddedPartitionsMayWaitForAQuickRefresh(t *testing.T) {
+	t.Chdir(t.TempDir())
+	screenWith := func(at string, age int, reset string) string {
+		config := fmt.Sprintf("\nconfig = { metadata.max.age.ms = %d, auto.offset.reset = %q }", age, reset)
+		saveApp(t, underLoad(15), fleetOf("java", 4, "0s", false)+config, eventAt(at, "partitions", `topic = "t"`, "count = 24"))
+		return screenOf(t, "run", "app.toml", "--no-verify")
+	}
+	for second := 2; second < 30; second += 6 {
+		wantAll(t, screenWith(fmt.Sprintf("8m%ds", second), 30000, "earliest"), "OK: app", "Topic change: 1 rebalance")
+	}
+	wantAll(t, screenWith("8m2s", 30000, "latest"), "RECORDS SKIPPED")
+	wantAll(t, screenWith("9m40s", 300000, "earliest"), "DOWNTIME", "Refresh metadata more often")
+}

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -267,10 +268,11 @@ func turnover(g *incident.Group, size int) string {
 }
 
 // newestLeave reports whether the members that leave are almost always the newest, while older ones stay. An autoscaler removes
-// those, and a deployment the oldest. One client ID that does so may be in a restart loop.
+// those, and a deployment the oldest. One client ID that does so may be in a loop of restarts or poll timeouts, so several
+// leaves have to be those of other members that were added.
 func newestLeave(g *incident.Group) bool {
 	const together = 10 * time.Second
-	left, newest, clients := 0, 0, map[string]bool{}
+	left, newest, added, byClient := 0, 0, 0, map[string]int{}
 	for _, m := range g.Fleet {
 		if m.Left == logs.NoTime || m.Joined == logs.NoTime {
 			continue
@@ -279,11 +281,16 @@ func newestLeave(g *incident.Group) bool {
 			return o.Joined < m.Left && (o.Left == logs.NoTime || o.Left > m.Left.Add(together))
 		}
 		newerStays := func(o incident.Member) bool { return stays(o) && o.Joined > m.Joined.Add(together) }
-		if left++; slices.ContainsFunc(g.Fleet, stays) && !slices.ContainsFunc(g.Fleet, newerStays) {
-			newest, clients[incident.ClientOf(m.ID)] = newest+1, true
+		olderStays := func(o incident.Member) bool { return stays(o) && o.Joined < m.Joined.Add(-together) }
+		if left++; !slices.ContainsFunc(g.Fleet, stays) || slices.ContainsFunc(g.Fleet, newerStays) {
+			continue
+		}
+		if newest++; slices.ContainsFunc(g.Fleet, olderStays) {
+			added++
+			byClient[incident.ClientOf(m.ID)]++
 		}
 	}
-	return 10*newest >= 9*left && len(clients) > 1
+	return 10*newest >= 9*left && added > 0 && added-slices.Max(slices.Collect(maps.Values(byClient))) >= leastCycles
 }
 
 // loopsOnPollTimeouts reports whether rebalances often get stuck, and most leaves have the timing of a poll timeout. An

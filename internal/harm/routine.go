@@ -14,6 +14,9 @@ import (
 // routineCost is the most downtime per partition that one deployment normally costs.
 const routineCost = 30 * time.Second
 
+// QuickRefresh is the lowest metadata.max.age.ms that is advised. Every client asks the brokers for metadata at that interval.
+const QuickRefresh = 30 * time.Second
+
 // isRoutine reports whether a fault is planned and costs what such changes normally do.
 func isRoutine(f *Fault, g *metrics.Group, s *scenario.Scenario) bool {
 	costly := func(o metrics.Outage) bool {
@@ -29,9 +32,11 @@ func isRoutine(f *Fault, g *metrics.Group, s *scenario.Scenario) bool {
 	}
 	budget := time.Duration(g.Partitions*max(1, deployments)) * routineCost
 	switch {
-	case !f.Kind.Planned(), len(f.Removals)+len(f.Waits)+len(f.Failures)+len(f.Errors) > 0:
+	case len(f.Removals)+len(f.Waits)+len(f.Failures)+len(f.Errors) > 0:
 		return false
-	case slices.ContainsFunc(f.Outages, costly), f.Downtime > budget, frequent && f.Flaps():
+	case f.Kind == answer.TopicChange:
+		return !frequent && findsPartitionsSoon(f, g, s)
+	case !f.Kind.Planned(), slices.ContainsFunc(f.Outages, costly), f.Downtime > budget, frequent && f.Flaps():
 		return false
 	case f.Kind == answer.Startup:
 		return !frequent || s.Broker.InitialRebalanceDelay > 0 || g.Consumer != nil
@@ -39,6 +44,19 @@ func isRoutine(f *Fault, g *metrics.Group, s *scenario.Scenario) bool {
 		return !frequent || f.Worst().By == "" || turns(f) < 2
 	}
 	return true
+}
+
+// findsPartitionsSoon reports whether a topic change only added partitions, which waited for one quick metadata refresh.
+// With auto.offset.reset=latest, even that wait loses records.
+func findsPartitionsSoon(f *Fault, g *metrics.Group, s *scenario.Scenario) bool {
+	otherChange := func(o *Occurrence) bool { return o.Verb != string(scenario.Partitions) }
+	long := func(o metrics.Outage) bool { return o.Open || o.For() > QuickRefresh+Noticeable }
+	improvable := func(fleet scenario.Fleet) bool {
+		c := &fleet.Plan.Config
+		return fleet.Plan.Group == g.Name && (c.MetadataMaxAge > QuickRefresh || c.AutoOffsetReset == "latest")
+	}
+	return !slices.ContainsFunc(f.Occurrences, otherChange) && !slices.ContainsFunc(f.Outages, long) &&
+		!slices.ContainsFunc(s.Fleets, improvable)
 }
 
 // InOrder returns a copy of the occurrences in order of time.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/harm"
 	"simulate/sim/consumers"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
@@ -126,8 +127,7 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		}
 		return p
 	case answer.RefreshMetadata:
-		const maxAge = 30 * time.Second
-		return when(c.MetadataMaxAge > maxAge, setting("metadata.max.age.ms", Span(maxAge)))
+		return when(c.MetadataMaxAge > harm.QuickRefresh, setting("metadata.max.age.ms", Span(harm.QuickRefresh)))
 	case answer.ReadEarliest:
 		p := setting("auto.offset.reset", "earliest")
 		p.Cost = "A new group, or one whose offsets expired, then reads its topics from the start."
