@@ -221,3 +221,11 @@ func TestAddedPartitionsMayWaitForAQuickRefresh(t *testing.T) {
 	wantAll(t, screenWith("8m2s", 30000, "latest"), "RECORDS SKIPPED")
 	wantAll(t, screenWith("9m40s", 300000, "earliest"), "DOWNTIME", "Refresh metadata more often")
 }
+
+func TestAHeadlineAboutSomeLeavesCountsAllOfThem(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(30), fleetOf("java", 6, "15s", false)+"\nconfig.group.protocol = \"consumer\"", rolloutOf("deployment")+
+		eventAt("15m", "scale", `who = "app"`, "to = 8")+eventAt("24m", "scale", `who = "app"`, "to = 6"))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "had 8 leaves, and the log does not explain 2 of them")
+}

@@ -201,6 +201,8 @@ func (d *diagnoser) unexplainedStop(f *incident.Fault) findings {
 		summary = "had " + metrics.Plural(n, "return") + " of static members; the log does not show why or how long they were away"
 	case static:
 		summary = "has a static member that returned; the log does not show why or how long it was away"
+	case n > 1 && len(d.leaves) > n:
+		summary = fmt.Sprintf("had %d leaves, and the log does not explain %d of them", len(d.leaves), n)
 	case n > 1:
 		summary = "had " + metrics.Plural(n, "leave") + ", and the log does not say why"
 	}

@@ -138,16 +138,9 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 			l.FailsFloor = append(l.FailsFloor, f.Name)
 		}
 	}
-	crash := scenario.Event{Do: scenario.Restart, Who: members(s, group, scenario.ByAny), Down: random.Constant(standardDown)}
 	brokerDown := random.Constant(max(standardDown, s.SafetyFloor().BrokerRestart))
 	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: brokerDown}
-	l.Crash = r.outage(ctx, ownOr(s, group, remedy.IsCrash, crash))
-	if owners := Partitions(standard(s, group, crash).Scenario, group); len(fleets) == 1 && fleets[0].Count > owners { // that crash may have hit a spare member
-		lean := *s
-		lean.Fleets = slices.Clone(s.Fleets)
-		remedy.Fleets(&lean, group)[0].Count = owners
-		l.Crash = max(l.Crash, r.outage(ctx, standard(&lean, group, crash)))
-	}
+	l.Crash = r.crashOutage(ctx, s, group)
 	if f := longestSession(fleets); f.Static && hasPeers(fleets) && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
 		l.Lost = r.Lost(ctx, s, group)
 	}
@@ -155,6 +148,26 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	l.OwnDeployment = HasDeployment(s, group)
 	l.Failover = r.outage(ctx, probe(s, group, "a failover", failover))
 	return l
+}
+
+// crashOutage returns the outage when a member that owns partitions crashes.
+func (r *Runner) crashOutage(ctx context.Context, of *scenario.Scenario, group string) time.Duration {
+	s := *of
+	s.Fleets = slices.Clone(of.Fleets)
+	for i := range s.Fleets {
+		if f := &s.Fleets[i]; f.Pod != nil { // a probe that kills a booting pod would keep it out of the group
+			f.Pod = new(*f.Pod)
+			f.Pod.Liveness, f.Pod.Startup = nil, nil
+		}
+	}
+	crash := scenario.Event{Do: scenario.Restart, Who: members(&s, group, scenario.ByAny), Down: random.Constant(standardDown)}
+	outage := r.outage(ctx, ownOr(&s, group, remedy.IsCrash, crash))
+	fleets, owners := remedy.Fleets(&s, group), Partitions(standard(&s, group, crash).Scenario, group)
+	if len(fleets) == 1 && fleets[0].Count > owners { // that crash may have hit a spare member
+		fleets[0].Count = owners
+		outage = max(outage, r.outage(ctx, standard(&s, group, crash)))
+	}
+	return outage
 }
 
 // hasPeers reports whether every topic still has a consumer when each fleet loses a process.
