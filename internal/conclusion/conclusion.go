@@ -42,7 +42,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	a.OnlyBlocker = r.Blocker != nil && len(r.Current) == 0
 	if a.OnlyBlocker && firstDetail(r) == incident.DetailAutoscaled {
 		a.Besides = r.Causes[0].Evidence + " Fix: " + sizeRepair(r) + "."
-	} else if i := slices.IndexFunc(r.Causes, mayBeUnrelatedPause); a.OnlyBlocker && i >= 0 {
+	} else if i := slices.IndexFunc(r.Causes, mayBeUnrelated); a.OnlyBlocker && i >= 0 {
 		first, _, _ := strings.Cut(strings.TrimSuffix(r.Causes[i].Evidence, "."), ". ")
 		a.Besides = first + ". That may have another cause: simulate analyze lists the candidates."
 	}
@@ -56,8 +56,10 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	return a
 }
 
-func mayBeUnrelatedPause(c reproduce.Cause) bool {
-	return c.Detail == incident.NoDetail && slices.Index(c.Faults, incident.FaultPause) == 0
+// mayBeUnrelated reports whether a cause consists of expired sessions that a blocker need not explain.
+func mayBeUnrelated(c reproduce.Cause) bool {
+	outlastsSession := len(c.Faults) > 1 && c.Faults[0] == incident.FaultDeployment && slices.Contains(c.Faults, incident.FaultRestart)
+	return outlastsSession || c.Detail == incident.NoDetail && slices.Index(c.Faults, incident.FaultPause) == 0
 }
 
 func decide(r *reproduce.Reproduction) answer.Incident {

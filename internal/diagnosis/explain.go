@@ -57,8 +57,8 @@ func (d *diagnoser) expiredSinceMigration(f *incident.Fault) bool {
 	return mayHaveSurvived && wasClassic && d.cause(incident.Migration) != nil && !slices.ContainsFunc(d.Faults, expiredAsClassic)
 }
 
-// UnlikeReturn names a member that was away for much longer or shorter than that of an undecided expiry, or returns "".
-// same holds the faults that are reported as one.
+// UnlikeReturn names a member that was away for much longer or shorter than that of an undecided expiry, or whose series of
+// evictions is a separate one. It returns "" if there is none. same holds the faults that are reported as one.
 func UnlikeReturn(same []incident.Fault, f *incident.Fault) string {
 	returned := func(o *incident.Fault) bool { return o.At != logs.NoTime && o.Until != logs.NoTime && o.Until > o.At }
 	if f.Symptom != incident.SymptomExpired || len(f.Kinds) < 2 || f.Detail != incident.NoDetail || !returned(f) {
@@ -69,10 +69,28 @@ func UnlikeReturn(same []incident.Fault, f *incident.Fault) string {
 		return returned(o) && o.Client != f.Client && max(own, its) > 3*min(own, its)+30*time.Second
 	})
 	if other == nil {
-		return ""
+		return separateSeries(same, f.Client)
 	}
 	return other.Client + " rejoined after " + rounded.Duration(other.Until.Sub(other.At)) + " instead of " +
 		rounded.Duration(f.Until.Sub(f.At)) + ", so its cause may differ."
+}
+
+// separateSeries names another client that was evicted repeatedly, but only before or after the evictions of one. It returns ""
+// if there is none.
+func separateSeries(same []incident.Fault, client string) string {
+	times := map[string][]logs.Instant{}
+	for _, f := range same {
+		times[f.Client] = append(times[f.Client], f.At)
+	}
+	own := times[client]
+	other := first(same, func(o *incident.Fault) bool {
+		its := times[o.Client]
+		return len(its) > 1 && (slices.Max(its) < slices.Min(own) || slices.Min(its) > slices.Max(own))
+	})
+	if other == nil || other.Client == "" {
+		return ""
+	}
+	return other.Client + " was evicted " + metrics.Times(len(times[other.Client])) + " in another period, so its cause may differ."
 }
 
 // ShorterWaits says that the other late rejoins in same were much shorter than the worst one, or returns "".

@@ -240,6 +240,8 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 		return "stop the " + a.Cause.OtherLoop + " before you apply the change below"
 	case a.WorsensCause():
 		return "until then, do not apply the change below"
+	case a.CushionsLoop():
+		return "stop the " + a.Cause.OtherLoop + ", then tune again; static membership may then be needless"
 	case a.Better != nil && (a.Better.Complements || len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor)):
 		return "start with the Try option, then tune again; it does not replace the change below"
 	case a.Better != nil:

@@ -109,6 +109,11 @@ func (a *Assessment) WorsensCause() bool {
 	return (a.LeavesStaleMembers() || c != nil && (c.OtherLoop != "" || a.Costly)) && a.Daily.Chosen > 2*a.Daily.Current
 }
 
+// CushionsLoop reports whether static membership was chosen while a crash loop ran beside the cause. a may be nil.
+func (a *Assessment) CushionsLoop() bool {
+	return a != nil && a.Cause != nil && a.Cause.OtherLoop != "" && a.Applies(answer.Static)
+}
+
 // AwaitsBrokers reports whether the cause is slow or failed offsets writes. Each rebalance of a rollout needs such a write.
 // a may be nil.
 func (a *Assessment) AwaitsBrokers() bool {
@@ -136,7 +141,7 @@ func (a *Assessment) CauseComesFirst() bool {
 	if a == nil || a.Cause == nil {
 		return false
 	}
-	return a.LeavesErrors() || a.WorsensCause() || a.WaitsOutStall() || a.AwaitsBrokers()
+	return a.LeavesErrors() || a.WorsensCause() || a.CushionsLoop() || a.WaitsOutStall() || a.AwaitsBrokers()
 }
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.

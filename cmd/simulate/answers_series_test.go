@@ -1,0 +1,43 @@
+package main
+
+import (
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+var (
+	threePauses    = eventAt("4m", "pause", `who = "app-1"`, `for = "14s"`, `every = "5m"`, "times = 3")
+	laterCrashLoop = eventAt("22m", "crash-loop", `who = "app-4"`, `up = "30s"`, `down = "20s"`, `until = "28m"`)
+)
+
+func TestTwoSeriesOfEvictionsAreToldApart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("sarama", 5, "0s", false)
+
+	saveLog(t, underLoad(35), fleet, threePauses+laterCrashLoop)
+	wantAll(t, screenOf(t, "analyze", "server.log"), "app-1 was evicted", "app-4 was evicted 8 times in another period")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "app-1 was evicted 3 times in another period")
+
+	saveLog(t, underLoad(35), fleet, threePauses+eventAt("6m", "pause", `who = "app-2"`, `for = "14s"`, `every = "5m"`, "times = 3"))
+	wantNone(t, screenOf(t, "analyze", "server.log"), "another period")
+}
+
+func TestTuneDoesNotSettleOnStaticMembershipBesideACrashLoop(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(35), fleetOf("sarama", 5, "0s", false), threePauses+laterCrashLoop)
+
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "FIX THE CAUSE", "stop the repeated crashes of app-4, then tune again")
+	wantNone(t, screen, "--apply")
+}
+
+func TestReproduceMentionsASlowRolloutBesideADuplicateID(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const canary = "[[fleet]]\nname = \"canary\"\ngroup = \"app\"\ntopics = [\"t\"]\ncount = 1\nstatic = true\nstart.at = \"35m\"\n"
+	duplicate := eventAt("25m", "start", `who = "canary-1"`, `config.group.instance.id = "app-1"`)
+	saveLog(t, underLoad(35), fleetOf("java", 4, "70s", true), rolloutOf("statefulset")+canary+duplicate)
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "one group.instance.id", "Also Static members expired")
+}
