@@ -41,3 +41,23 @@ func TestReproduceMentionsASlowRolloutBesideADuplicateID(t *testing.T) {
 
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "one group.instance.id", "Also Static members expired")
 }
+
+func TestANewAssignorWaitsForABetterOption(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(45), fleetOf("java-2.8", 5, "0s", false),
+		eventAt("4m", "pause", `who = "app-1"`, `for = "14s"`, `every = "6m"`)+
+			eventAt("25m", "stall", `who = "app-4"`, `for = "7m"`, `cause = "dependency"`))
+
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "pause (app-1): 7 healthy evictions", ") session.timeout.ms=45s")
+	wantNone(t, screen, "strategy=cooperative-sticky")
+}
+
+func TestReproduceListsALaterEvictionWithTheSameCandidates(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const config = "\nconfig = { group.protocol = \"consumer\", max.poll.interval.ms = 120000 }"
+	saveLog(t, underLoad(35), fleetOf("librdkafka", 6, "0s", false)+config,
+		eventAt("7m", "drop", `who = ["app-1", "app-2"]`, `for = "70s"`)+eventAt("20m", "stall", `who = "app-5"`, `for = "4m"`))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "Also: 1 similar event whose cause may differ")
+}

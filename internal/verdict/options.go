@@ -33,7 +33,9 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 	a.Try = best(advice, lead, func(o runner.Option) bool {
 		// Separate groups spare the other application without changing it.
 		needless := lead.Advises(answer.SeparateGroups) && (o.ID == answer.Cooperative || o.ID == answer.Static)
-		return o.Effect == answer.Helps && !needless
+		// A new assignor has the hardest rollout, so it waits until a better option has been tried, even one for another fault.
+		outdone := o.ID == answer.Cooperative && slices.ContainsFunc(advice.Options, func(rival runner.Option) bool { return beats(&rival, &o) })
+		return o.Effect == answer.Helps && !needless && !outdone
 	})
 	if a.Next = a.Try; a.Try < 0 {
 		a.Next = best(advice, lead, func(o runner.Option) bool {
@@ -92,6 +94,11 @@ func (g *group) noteTrigger(a *answer.Group, advice *runner.GroupAdvice) {
 	a.Try, a.Next = i, i
 }
 
+// beats reports whether a helpful change has no more downtime than another, and less than half of its healthy evictions.
+func beats(o, other *runner.Option) bool {
+	return o.Effect == answer.Helps && !o.Removal && o.Downtime <= other.Downtime && 2*o.HealthyEvictions < other.HealthyEvictions
+}
+
 // relate compares each option with the verdict's fault, which may be nil, and with the option to try.
 func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []answer.Option) {
 	advised := advice.Current.Downtime
@@ -105,7 +112,7 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		competes := try >= 0 || forOther && o.Effect == answer.Helps
 		hidden := o.Effect == answer.Harmful && o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
 		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
-		beatsTry := try >= 0 && o.Downtime <= advised && 2*o.HealthyEvictions < advice.Options[try].HealthyEvictions
+		beatsTry := try >= 0 && beats(&o, &advice.Options[try])
 		onlyHelp := try < 0 && 3*o.Downtime < 2*advised && !slices.ContainsFunc(all, func(o answer.Option) bool { return o.Rival })
 		endsLoss := advice.Current.Skipped > 0 && o.Skipped+o.Unread == 0 && (try < 0 || advice.Options[try].Skipped > 0)
 		if forOther && o.Effect == answer.Helps && !o.Removal && (beatsTry || onlyHelp || endsLoss) {

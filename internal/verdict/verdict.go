@@ -273,8 +273,10 @@ func otherFaults(findings []answer.Finding) string {
 		case lead == nil:
 		case lead.Downtime+lead.Futile > 0 && 2*f.Blame.Downtime > lead.Downtime:
 			name = fault + " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
-		case lead.HealthyEvictions == 0 && evictions > 0 && name == fault: // they would read as those of the headline
+		case evictions > lead.HealthyEvictions && name == fault: // they would read as those of the headline
 			name += " (" + metrics.Plural(evictions, "healthy eviction") + ")"
+		case evictions > lead.HealthyEvictions:
+			name += ": " + metrics.Plural(evictions, "healthy eviction")
 		}
 		if !slices.ContainsFunc(names, func(listed string) bool { return strings.HasPrefix(listed+" (", fault+" (") }) {
 			names = append(names, name)

@@ -212,7 +212,11 @@ func (p *page) cause() {
 	}
 	var others []string
 	for _, c := range r.Causes[len(texts):] {
-		if title := titles(&c); title != "" && !sameWords(title, titles(&r.Causes[0])) && !slices.Contains(others, title) {
+		title, lead := titles(&c), titles(&r.Causes[0])
+		if title != lead && sameWords(title, lead) {
+			title = metrics.Plural(c.Count, "similar event") + " whose cause may differ"
+		}
+		if title != "" && title != lead && !slices.Contains(others, title) {
 			others = append(others, title)
 		}
 	}
