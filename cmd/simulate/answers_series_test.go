@@ -61,3 +61,25 @@ func TestReproduceListsALaterEvictionWithTheSameCandidates(t *testing.T) {
 
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "Also: 1 similar event whose cause may differ")
 }
+
+func TestAllCommandsReportADeploymentThatStopsEveryConsumer(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, down := range []string{"15s", "40s", "90s"} {
+		saveLog(t, underLoad(12), fleetOf("java", 4, "0s", false), eventAt("5m", "restart", `who = "app"`, `down = "`+down+`"`))
+
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "DOWNTIME", "replace fewer")
+		wantAll(t, screenOf(t, "analyze", "server.log"), "INCONCLUSIVE: app had no members for", "replace fewer")
+		screen := screenOf(t, "reproduce", "server.log", "-o", down+".toml")
+		wantAll(t, screen, "All members left, and nothing was consumed")
+		wantNone(t, screen, "needs no fix", "looks routine")
+	}
+}
+
+func TestFrequentEvictionsDoNotHideAMemberThatLeftForGood(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(35), fleetOf("java-2.8", 5, "0s", false),
+		eventAt("3m", "pause", `who = "app-2"`, `for = "15s"`, `every = "4m"`, "times = 4")+
+			eventAt("20m", "stall", `who = "app-4"`, `for = "1h"`))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "app-2 was evicted", "Other incidents", "slow processing 00:25:00")
+}

@@ -45,7 +45,8 @@ func (d *diagnoser) emptyGap() (longest *emptying) {
 		return nil
 	}
 	for _, s := range d.emptySpans() {
-		if s.Open || s.For() <= d.stuckAfter || longest != nil && s.For() <= longest.For() {
+		brief := s.For() <= d.stuckAfter && (s.For() < NoticeableWait || d.Members < 2) // a single consumer cannot avoid a gap
+		if s.Open || brief || longest != nil && s.For() <= longest.For() {
 			continue
 		}
 		lastJoin := d.lastJoinBefore(s.Since)
@@ -110,11 +111,9 @@ func (d *diagnoser) longEmpty() findings {
 	e := finding.Explanation{
 		Name: incident.Restarts.String(), Title: noMembers, Lines: gap.lines,
 		Cause: "All members left, and nothing was consumed for " + length + ".",
-		Candidates: []finding.Candidate{
-			{Cause: "planned stop", Check: "rollout history; the autoscaler's events"},
-			{Cause: "new consumers start late", Check: "pending pods; startup errors in their logs"},
-		},
+		Candidates: []finding.Candidate{{Cause: "planned stop", Check: "rollout history; the autoscaler's events"}},
 	}
+	offer(&e, "new consumers start late", "pending pods; startup errors in their logs", d.client.fixes(answer.StaggerRollout))
 	if len(d.stops) < len(d.leaves) {
 		e.Candidates = append(e.Candidates, finding.Candidate{Cause: incident.FaultSlow.Title(), Check: incident.FaultSlow.Check()})
 	}

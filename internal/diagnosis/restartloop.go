@@ -166,7 +166,8 @@ func (d *diagnoser) restartedAgain() findings {
 // explainsLeaves reports whether a finding, or the faults of some incidents, already account for the members that left.
 func (d *diagnoser) explainsLeaves(faults [][]incident.Fault) bool {
 	aboutLeaves := func(f finding.Finding) bool {
-		countsLeaves := isFrequent(f) && (isFrequent(d.findings[0]) || f.Name != incident.PollTimeouts.String())
+		otherCause := f.Name != incident.PollTimeouts.String() && f.Name != d.findings[0].Name
+		countsLeaves := isFrequent(f) && (isFrequent(d.findings[0]) || otherCause)
 		return f.Root || countsLeaves || d.isLesserSwings(&f) || f.Name == incident.Restarts.String() || f.Verdict == finding.BrokerError
 	}
 	isLeave := func(f incident.Fault) bool { return mayBeGraceful(&f) }
