@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -72,7 +73,7 @@ func (v *view) isolated(e *scenario.Event) bool {
 	const detection = time.Minute // a rebalance follows a crash by a session timeout
 	for i := range v.Events {
 		other := &v.Events[i]
-		end := other.At + rare(other.Down) + detection
+		end := v.lastStart(other) + rare(other.Down) + detection
 		switch other.Do {
 		case scenario.Pause, scenario.Drop:
 			if e.Do != scenario.Stall { // a longer poll interval does not cover these
@@ -88,11 +89,23 @@ func (v *view) isolated(e *scenario.Event) bool {
 		case scenario.Rollout, scenario.CrashLoop:
 			end = v.Duration
 		}
-		if other.At < e.At+rare(e.For) && (end > e.At || other.Every != nil || e.Every != nil) {
+		if other.At < v.lastStart(e)+rare(e.For) && end > e.At {
 			return false
 		}
 	}
 	return true
+}
+
+// lastStart returns the latest time at which an occurrence of an event can begin.
+func (v *view) lastStart(e *scenario.Event) time.Duration {
+	if e.Every == nil {
+		return e.At
+	}
+	last := cmp.Or(e.Until, v.Duration)
+	if gap, repeats := rare(*e.Every), time.Duration(e.Times-1); e.Times > 0 && gap > 0 && repeats <= (last-e.At)/gap {
+		return e.At + repeats*gap
+	}
+	return max(last, e.At)
 }
 
 // transientStall reports whether an event is a stall that ends during the run. One that does not is a hung consumer, which

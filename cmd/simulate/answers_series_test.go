@@ -83,3 +83,26 @@ func TestFrequentEvictionsDoNotHideAMemberThatLeftForGood(t *testing.T) {
 
 	wantAll(t, screenOf(t, "analyze", "server.log"), "app-2 was evicted", "Other incidents", "slow processing 00:25:00")
 }
+
+func TestLintComparesWholeSeriesForAnOverlap(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stalls := eventAt("20m", "stall", `who = "app-3"`, `for = "150s"`, `every = "8m"`, "times = 2")
+	for _, c := range []struct {
+		other    string
+		overlaps bool
+	}{
+		{eventAt("5m", "drop", `who = "app-2"`, `for = "70s"`), false},
+		{eventAt("5m", "drop", `who = "app-2"`, `for = "70s"`, `every = "6m"`, "times = 2"), false},
+		{eventAt("5m", "drop", `who = "app-2"`, `for = "70s"`, `every = "6m"`, `until = "15m"`), false},
+		{eventAt("5m", "drop", `who = "app-2"`, `for = "70s"`, `every = "6m"`), true},
+		{eventAt("29m", "scale", `who = "app"`, "to = 6"), true},
+		{eventAt("35m", "scale", `who = "app"`, "to = 6"), false},
+	} {
+		saveApp(t, underLoad(40), fleetOf("java", 4, "0s", false)+"\nconfig.max.poll.interval.ms = 120000", stalls+c.other)
+		want := "--set fleet.app.config.max.poll.interval.ms="
+		if c.overlaps {
+			want = "a rebalance can overlap it"
+		}
+		wantAll(t, flatOutput("lint", "app.toml"), want)
+	}
+}
