@@ -88,7 +88,7 @@ func TestAWaitForSlowCommitsNamesNoRequestInFlight(t *testing.T) {
 		eventAt("5m", "slow-append", `append = "7s"`, `for = "2m"`)+eventAt("5m20s", "restart", `who = "app-1"`, `down = "5s"`))
 
 	screen := screenOf(t, "run", "app.toml", "--no-verify")
-	wantAll(t, screen, "was late to rejoin")
+	wantAll(t, screen, "was late to rejoin", "also blocked the rebalance", "waiting longest for JoinGroup")
 	wantNone(t, screen, "in flight")
 }
 

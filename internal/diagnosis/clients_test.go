@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -53,8 +54,12 @@ func TestReplacedStaticMemberIsNotCalledARestart(t *testing.T) {
 }
 
 func TestHeadlineIsNotTheGroupsTotal(t *testing.T) {
-	for others, want := range []string{"lost 1 member", "lost 1 member in its worst incident"} {
-		all := []finding.Incident{{Findings: findings{{Verdict: finding.Eviction, Summary: "lost 1 member", CountsLost: true}}}, {HealthyEvictions: others}}
+	for want, other := range map[string]finding.Incident{
+		"lost 1 member":                                    {},
+		"lost 1 member in its worst incident":              {HealthyEvictions: 1, Downtime: time.Minute},
+		"lost 1 member, and another incident may be worse": {MaybeHealthy: 1},
+	} {
+		all := []finding.Incident{{Findings: findings{{Verdict: finding.Eviction, Summary: "lost 1 member", CountsLost: true}}}, other}
 		if limitHeadline(all); all[0].Findings[0].Summary != want {
 			t.Errorf("got %q, want %q", all[0].Findings[0].Summary, want)
 		}

@@ -110,7 +110,7 @@ func (d *diagnoser) longEmpty() findings {
 	length := rounded.Duration(gap.For())
 	e := finding.Explanation{
 		Name: incident.Restarts.String(), Title: noMembers, Lines: gap.lines,
-		Cause: "All members left, and nothing was consumed for " + length + ".",
+		Cause:      "All members left, and nothing was consumed for " + length + ".",
 		Candidates: []finding.Candidate{{Cause: "planned stop", Check: "rollout history; the autoscaler's events"}},
 	}
 	offer(&e, "new consumers start late", "pending pods; startup errors in their logs", d.client.fixes(answer.StaggerRollout))

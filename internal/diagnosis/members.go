@@ -275,6 +275,7 @@ func limitHeadline(all []finding.Incident) {
 	lostMembers := func(in finding.Incident) bool {
 		return !in.Routine && len(in.Members)+in.HealthyEvictions+in.MaybeHealthy > 0
 	}
+	unmeasured := func(in finding.Incident) bool { return lostMembers(in) && in.Downtime == 0 }
 	for i := range all[0].Findings {
 		f := &all[0].Findings[i]
 		lost := strings.TrimSuffix(f.Summary, thenHadNone)
@@ -282,6 +283,8 @@ func limitHeadline(all []finding.Incident) {
 		case !f.CountsLost:
 		case all[0].Count > 1:
 			f.Summary = fmt.Sprintf("had %d such incidents, and %s in the worst%s", all[0].Count, lost, emptied)
+		case i == 0 && slices.ContainsFunc(all[1:], unmeasured):
+			f.Summary = lost + emptied + ", and another incident may be worse"
 		case i == 0 && slices.ContainsFunc(all[1:], lostMembers):
 			f.Summary = lost + " in its worst incident" + emptied
 		}

@@ -92,5 +92,8 @@ func StuckBrief(s *metrics.Stuck) string {
 	}
 	t := teller{stay: s, blocked: &s.Blocked[i]}
 	waited, _, _ := strings.Cut(t.waiting([]trace.Link{blocker}), "; ")
-	return text + ", waiting" + strings.TrimPrefix(waited, "waited")
+	if text += ", waiting"; len(OtherBlockers(s, &blocker)) > 0 && s.Freed.Member != blocker.Member {
+		text += " longest"
+	}
+	return text + strings.TrimPrefix(waited, "waited")
 }
