@@ -70,9 +70,17 @@ func TestAllCommandsReportADeploymentThatStopsEveryConsumer(t *testing.T) {
 		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "DOWNTIME", "replace fewer")
 		wantAll(t, screenOf(t, "analyze", "server.log"), "INCONCLUSIVE: app had no members for", "replace fewer")
 		screen := screenOf(t, "reproduce", "server.log", "-o", down+".toml")
-		wantAll(t, screen, "All members left, and nothing was consumed")
-		wantNone(t, screen, "needs no fix", "looks routine")
+		wantAll(t, screen, "All members left, and nothing was consumed", "failed probes", "replace fewer")
+		wantNone(t, screen, "needs no fix", "looks routine", "INCONSISTENT_GROUP_PROTOCOL")
 	}
+}
+
+func TestAShortFullStopDoesNotDisplaceLaterEvictions(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(25), fleetOf("java", 4, "0s", false), eventAt("5m", "restart", `who = "app"`, `down = "20s"`)+
+		eventAt("12m", "pause", `who = "app-2"`, `for = "70s"`))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "Cause app-2 was evicted")
 }
 
 func TestFrequentEvictionsDoNotHideAMemberThatLeftForGood(t *testing.T) {

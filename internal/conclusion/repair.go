@@ -96,7 +96,9 @@ func sizeRepair(r *reproduce.Reproduction) string {
 		return answer.Clause(clientOf(r), answer.ShortenCallback) + ". If it is an autoscaler, also " + stabilize
 	case firstDetail(r) == incident.DetailAutoscaled:
 		return "if it is an autoscaler, " + stabilize + ". Time the rebalance callbacks too: logs do not show their cost"
-	case hasDetail(r, incident.DetailNotReplaced) && slices.ContainsFunc(r.Causes, mayBeSlow):
+	case hasDetail(r, faultdetail.FullStop) && !slices.ContainsFunc(r.Causes, mayBeSlow):
+		return answer.Clause(clientOf(r), answer.CheckRestarts) + ". Otherwise, " + answer.Clause(clientOf(r), answer.StaggerRollout)
+	case hasDetail(r, faultdetail.FullStop), hasDetail(r, incident.DetailNotReplaced) && slices.ContainsFunc(r.Causes, mayBeSlow):
 		return "if that is not intended, search the consumers' logs for poll timeouts, startup errors and INCONSISTENT_GROUP_PROTOCOL"
 	case hasDetail(r, incident.DetailNotReplaced):
 		return "if that is not intended, search the logs of the new consumers for startup errors and INCONSISTENT_GROUP_PROTOCOL"

@@ -217,6 +217,8 @@ func SizeChange(g *incident.Group) (string, incident.FaultDetail) {
 	switch d := newDiagnoser(g, incident.Options{}); {
 	case d.swings != "":
 		return d.swings, incident.DetailAutoscaled
+	case d.shrunk != nil && d.gap != nil && d.shrunk[0].At == d.gap.Since && d.gap.For() < cheapChange:
+		return d.shrunk[0].Cause, faultdetail.FullStop
 	case d.shrunk != nil:
 		return d.shrunk[0].Cause, incident.DetailNotReplaced
 	}

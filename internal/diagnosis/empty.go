@@ -44,8 +44,10 @@ func (d *diagnoser) emptyGap() (longest *emptying) {
 	if d.ClientView || endsEmpty(d.Group) {
 		return nil
 	}
+	// A single consumer cannot avoid a short gap, and a lost member is worse than one.
+	shortGapMatters := d.Members > 1 && d.evictions.count+d.pollTimeouts.count == 0
 	for _, s := range d.emptySpans() {
-		brief := s.For() <= d.stuckAfter && (s.For() < NoticeableWait || d.Members < 2) // a single consumer cannot avoid a gap
+		brief := s.For() <= d.stuckAfter && (s.For() < NoticeableWait || !shortGapMatters)
 		if s.Open || brief || longest != nil && s.For() <= longest.For() {
 			continue
 		}

@@ -96,6 +96,9 @@ const Visitor = AfterAssignment - 1
 // Restarting marks repeated restarts that outrank the fault that the runs test. Only the causes of a reproduction have it.
 const Restarting = Visitor - 1
 
+// FullStop marks a group whose members all left, and were soon replaced. Only the causes of a reproduction have it.
+const FullStop = Restarting - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota
