@@ -2,6 +2,7 @@ package main
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -140,8 +141,9 @@ per-record = "250ms"
 config = { max.poll.interval.ms = 90000, enable.auto.commit = false }`, eventAt("8m", "stop", `who = "app"`)+eventAt("12m", "start", `who = "app"`))
 
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
-	wantAll(t, screen, "REPRODUCED: slow processing")
-	wantNone(t, screen, "what keeps restarting")
+	wantAll(t, screen, "REPRODUCED: slow processing", "batch duration. If so, A (if busy, not blocked)", "A) shorter batches")
+	// Only the check for a deployment may mention restarts.
+	wantNone(t, strings.Replace(screen, "rollout history. If so, find what keeps restarting", "", 1), "keeps restarting", "did not match")
 }
 
 func TestAnalyzeListsAnEvictionLongAfterFailedWrites(t *testing.T) {

@@ -134,10 +134,10 @@ func TestAStaticMemberThatReturnsEveryMinuteHasProbablyCrashed(t *testing.T) {
 }
 
 func TestAGroupWithoutMembersIsNoAllClear(t *testing.T) {
-	for down, want := range map[string]string{"5m": "inconclusive", "10s": "no-problem-found"} {
+	for down, want := range map[string]string{"5m": "inconclusive", "10s": "inconclusive", "5s": "no-problem-found"} {
 		stop := eventAt("5m", "restart", `who = "app"`, fmt.Sprintf("down = %q", down))
 		a := answerTo(t, brokerLog(t, fleetOf("java", 4, "2s", false), "", stop))
-		if a.Verdict != want || want == "inconclusive" && !strings.Contains(a.Summary, "had no members for 5m") {
+		if a.Verdict != want || down == "5m" && !strings.Contains(a.Summary, "had no members for 5m") {
 			t.Errorf("down for %s: %s", down, a.screen)
 		}
 	}

@@ -44,8 +44,8 @@ func (d *diagnoser) emptyGap() (longest *emptying) {
 	if d.ClientView || endsEmpty(d.Group) {
 		return nil
 	}
-	// A single consumer cannot avoid a short gap, and a lost member is worse than one.
-	shortGapMatters := d.Members > 1 && d.evictions.count+d.pollTimeouts.count == 0
+	// A single consumer cannot avoid a short gap, and an eviction or a possible poll timeout is worse than one.
+	shortGapMatters := d.Members > 1 && d.evictions.count+d.pollTimeouts.count == 0 && len(d.stops) == len(d.leaves)
 	for _, s := range d.emptySpans() {
 		brief := s.For() <= d.stuckAfter && (s.For() < NoticeableWait || !shortGapMatters)
 		if s.Open || brief || longest != nil && s.For() <= longest.For() {
