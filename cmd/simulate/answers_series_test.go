@@ -114,3 +114,13 @@ func TestLintComparesWholeSeriesForAnOverlap(t *testing.T) {
 		wantAll(t, flatOutput("lint", "app.toml"), want)
 	}
 }
+
+func TestACrashBesideAnotherFaultIsNotTakenForAShutdown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"java", "spring", "librdkafka", "franz-go"} {
+		saveApp(t, underLoad(25), fleetOf(client, 4, "0s", false), eventAt("4m", "pause", `who = "app-2"`, `for = "70s"`, `every = "3m"`, "times = 3")+
+			eventAt("18m", "restart", `who = "app-1"`, "graceful = false", `down = "3m"`))
+
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "For the crash, find why the process died; if it got SIGTERM, ")
+	}
+}

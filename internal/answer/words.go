@@ -31,6 +31,9 @@ func ForFault(b *Blame, fix Fix) string {
 	if strings.Contains(fix.Change, b.Name()) {
 		return fix.Change + "."
 	}
+	if b.Fault == Crash && fix.ID == CloseOnExit { // the process may have been killed, and no other fix follows
+		return "For the crash, find why the process died; if it got SIGTERM, " + strings.Replace(fix.clause(), " on SIGTERM,", "", 1) + "."
+	}
 	return "For the " + b.Name() + ", " + fix.clause() + "."
 }
 
