@@ -28,6 +28,23 @@ func (f Fault) Fresh() Fault {
 	return f
 }
 
+// withoutEvents returns the same runs with no fault applied.
+func (f Fault) withoutEvents() Fault {
+	f.Scenario = new(*f.Scenario)
+	f.Scenario.Events = nil
+	return f
+}
+
+// withoutWork returns the fault for consumers whose batches take no time.
+func (f Fault) withoutWork() Fault {
+	f.Scenario = idle(f.Scenario)
+	f.Scenario.Fleets = slices.Clone(f.Scenario.Fleets)
+	for i := range f.Scenario.Fleets {
+		f.Scenario.Fleets[i].Plan.Processing = random.Distribution{}
+	}
+	return f
+}
+
 // steady returns the group without faults, and a time by which it has formed. All its members start together.
 func steady(of *scenario.Scenario, group string) (s *scenario.Scenario, formed time.Duration) {
 	s = new(*of)

@@ -161,7 +161,11 @@ func (r *Runner) crashOutage(ctx context.Context, of *scenario.Scenario, group s
 		}
 	}
 	crash := scenario.Event{Do: scenario.Restart, Who: members(&s, group, scenario.ByAny), Down: random.Constant(standardDown)}
-	outage := r.outage(ctx, ownOr(&s, group, remedy.IsCrash, crash))
+	fault := ownOr(&s, group, remedy.IsCrash, crash)
+	if r.Harms(ctx, fault, outageRuns) && r.Harms(ctx, fault.withoutEvents(), outageRuns) {
+		fault = fault.withoutWork() // the evictions in ordinary batches would count as the crash's outage
+	}
+	outage := r.outage(ctx, fault)
 	fleets, owners := remedy.Fleets(&s, group), Partitions(standard(&s, group, crash).Scenario, group)
 	if len(fleets) == 1 && fleets[0].Count > owners { // that crash may have hit a spare member
 		fleets[0].Count = owners
@@ -236,10 +240,11 @@ func standard(s *scenario.Scenario, group string, e scenario.Event) Fault {
 	return alone(&roomy, group, e)
 }
 
+const outageRuns = 6
+
 func (r *Runner) outage(ctx context.Context, f Fault) (mean time.Duration) {
-	const runs = 6
-	for _, x := range r.Sample(ctx, f, runs) {
-		mean += x.Outage / runs
+	for _, x := range r.Sample(ctx, f, outageRuns) {
+		mean += x.Outage / outageRuns
 	}
 	return mean
 }

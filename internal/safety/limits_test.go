@@ -29,3 +29,23 @@ pod.%s = { initial-delay = "%ds", period = "10s", failures = 3 }`, probe, delay)
 		}
 	}
 }
+
+func TestACrashCostsASessionAlthoughBatchesEvictMembers(t *testing.T) {
+	for _, session := range []time.Duration{20 * time.Second, 30 * time.Second, 45 * time.Second} {
+		s, _, err := scenario.Load("app.toml", fmt.Appendf(nil, `duration = "20m"
+topic = [{ name = "t", partitions = 6, rate = "3/s" }]
+[[fleet]]
+name = "app"
+topics = ["t"]
+client = "kafkajs"
+count = 3
+processing = { p50 = "4s", p99 = "70s", cap = "55s" }
+config = { eachBatch = true, session.timeout.ms = %d }`, session.Milliseconds()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := new(Runner).crashOutage(t.Context(), s, "app"); (got - session).Abs() > 10*time.Second {
+			t.Errorf("the outage is %v, want about the session timeout of %v", got, session)
+		}
+	}
+}
