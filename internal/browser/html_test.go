@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"iter"
 	"net/url"
 	"os"
 	"os/exec"
@@ -16,9 +17,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/log"
-	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
@@ -97,8 +97,9 @@ func TestNavigation(t *testing.T) {
 }
 
 func TestWithoutScript(t *testing.T) {
-	p := open(t, page(t, run(t, "clients/stall-join")), emulation.SetScriptExecutionDisabled(true))
-	p.does("the drawing", chromedp.WaitVisible(".picture svg", chromedp.ByQuery))
+	noScript := command(emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
+	p := open(t, page(t, run(t, "clients/stall-join")), noScript)
+	p.does("the drawing", chromedp.WaitVisible(chromedp.CSS(".picture svg")))
 	p.says(".picture svg", "orders-2", "stalled")
 	p.says("main", "waited for JoinGroup from orders-2", "event 2: scale of orders", "2 passed")
 	p.quiet()
@@ -142,6 +143,19 @@ func TestCrowd(t *testing.T) {
 	p.quiet()
 }
 
+// Without this, tab.quiet could pass on a page with errors.
+func TestTabRecordsErrors(t *testing.T) {
+	p := open(t, `data:text/html,<img src="file:///none"><script>console.log("logged"); throw Error("thrown")</script>`)
+	for _, want := range []string{"file:///none", "logged", "thrown"} {
+		for !strings.Contains(p.console(), want) {
+			if p.Err() != nil {
+				t.Fatalf("the console lacks %q:\n%s", want, p.console())
+			}
+			time.Sleep(10 * time.Millisecond)
+		}
+	}
+}
+
 func run(t *testing.T, name string) reports.Report {
 	t.Helper()
 	text, _ := scenarios.Read(name)
@@ -176,6 +190,17 @@ func page(t *testing.T, r reports.Report) string {
 	return (&url.URL{Scheme: "file", Path: path}).String()
 }
 
+// step is an action without a result.
+type step = chromedp.Action[chromedp.Void]
+
+// command returns a step that sends a DevTools command.
+func command[P, R any](method cdp.Command[P, R], params P) step {
+	return chromedp.Func(func(ctx context.Context, target *chromedp.Target) error {
+		_, err := cdp.Call(ctx, target, method, params)
+		return err
+	})
+}
+
 // tab is a page in a browser.
 type tab struct {
 	testing.TB
@@ -186,14 +211,14 @@ type tab struct {
 }
 
 // open opens an address in a browser of its own.
-func open(t testing.TB, address string, before ...chromedp.Action) *tab {
+func open(t testing.TB, address string, before ...step) *tab {
 	t.Helper()
 	if !installed() {
 		t.Skip("there is no Chromium here to look at pages with; nothing else is left out")
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	t.Cleanup(cancel)
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.WSURLReadTimeout(patience))
+	options := chromedp.DefaultExecAllocatorOptions[:]
 	if os.Getuid() == 0 {
 		options = append(options, chromedp.NoSandbox)
 	}
@@ -202,8 +227,9 @@ func open(t testing.TB, address string, before ...chromedp.Action) *tab {
 	ctx, cancel = chromedp.NewContext(ctx)
 	t.Cleanup(cancel)
 	p := &tab{TB: t, Context: ctx}
-	chromedp.ListenTarget(ctx, p.listen)
-	p.do(append(append([]chromedp.Action{log.Enable()}, before...), chromedp.Navigate(address))...)
+	go p.listen(chromedp.Console(ctx))
+	p.do(before...)
+	p.do(chromedp.Navigate(address))
 	return p
 }
 
@@ -217,51 +243,61 @@ func installed() bool {
 	return false
 }
 
-func (p *tab) listen(event any) {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	switch e := event.(type) {
-	case *runtime.EventConsoleAPICalled:
-		p.messages = append(p.messages, fmt.Sprintf("console.%s", e.Type))
-	case *runtime.EventExceptionThrown:
-		p.messages = append(p.messages, e.ExceptionDetails.Error())
-	case *log.EventEntryAdded:
-		p.messages = append(p.messages, e.Entry.Text)
+func (p *tab) listen(console iter.Seq2[chromedp.ConsoleMessage, error]) {
+	for message, err := range console {
+		if err != nil {
+			return // the tab is closed
+		}
+		p.mutex.Lock()
+		p.messages = append(p.messages, message.String())
+		p.mutex.Unlock()
 	}
 }
 
 // quiet holds that the page had nothing to complain of.
 func (p *tab) quiet() {
 	p.Helper()
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	if len(p.messages) > 0 {
-		p.Errorf("the browser says: %s", strings.Join(p.messages, "\n"))
+	if messages := p.console(); messages != "" {
+		p.Errorf("the browser says: %s", messages)
 	}
 }
 
-func (p *tab) do(actions ...chromedp.Action) {
+func (p *tab) console() string {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return strings.Join(p.messages, "\n")
+}
+
+func (p *tab) do(actions ...step) {
 	p.Helper()
 	p.does("the page", actions...)
 }
 
-func (p *tab) does(what string, actions ...chromedp.Action) {
+func (p *tab) does(what string, actions ...step) {
 	p.Helper()
-	if err := chromedp.Run(p.Context, actions...); err != nil {
+	if err := chromedp.Do(p.Context, actions...); err != nil {
 		p.Fatalf("%s: %v", what, err)
 	}
 }
 
+// result runs an action and returns its value.
+func (p *tab) result[T any](what string, action chromedp.Action[T]) T {
+	p.Helper()
+	value, err := chromedp.Run(p.Context, action)
+	if err != nil {
+		p.Fatalf("%s: %v", what, err)
+	}
+	return value
+}
+
 func (p *tab) click(selector string) {
 	p.Helper()
-	p.does(selector, chromedp.Click(selector, chromedp.ByQuery))
+	p.does(selector, chromedp.Click(chromedp.CSS(selector)))
 }
 
 func (p *tab) evaluate(expression string) string {
 	p.Helper()
-	var got any
-	p.do(chromedp.Evaluate(expression, &got))
-	return fmt.Sprint(got)
+	return fmt.Sprint(p.result(expression, chromedp.Evaluate[any](expression)))
 }
 
 // counts holds how many elements there are.

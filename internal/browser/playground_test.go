@@ -21,7 +21,6 @@ import (
 
 	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 )
@@ -52,10 +51,10 @@ func servePlayground(t testing.TB) (address, dir string) {
 
 type playground struct{ *tab }
 
-func openPlayground(t testing.TB, fragment string, before ...chromedp.Action) playground {
+func openPlayground(t testing.TB, fragment string, before ...step) playground {
 	t.Helper()
 	address, _ := servePlayground(t)
-	p := playground{open(t, address+fragment, append([]chromedp.Action{chromedp.EmulateViewport(1400, 760)}, before...)...)}
+	p := playground{open(t, address+fragment, append([]step{chromedp.EmulateViewport(1400, 760)}, before...)...)}
 	t.Cleanup(p.quiet)
 	p.settle()
 	return p
@@ -65,11 +64,9 @@ func openPlayground(t testing.TB, fragment string, before ...chromedp.Action) pl
 func (p playground) js(format string, args ...any) string {
 	p.Helper()
 	const helpers = `const $ = (s) => document.querySelector(s);`
-	var got string
 	code := fmt.Sprintf(format, args...)
-	p.does(code, chromedp.Evaluate("(async () => {"+helpers+"return String(await ("+code+"))})()", &got,
-		func(e *runtime.EvaluateParams) *runtime.EvaluateParams { return e.WithAwaitPromise(true) }))
-	return got
+	script := "(async () => {" + helpers + "return String(await (" + code + "))})()"
+	return p.result(code, chromedp.Evaluate[string](script, chromedp.EvalAwaitPromise))
 }
 
 func (p playground) until(format string, args ...any) {
@@ -122,8 +119,7 @@ func (p playground) press(selector, keys string) {
 // screenshot saves the viewport if SCREENSHOT_DIR is set.
 func (p playground) screenshot(name string) {
 	if dir := os.Getenv("SCREENSHOT_DIR"); dir != "" {
-		var image []byte
-		p.do(chromedp.CaptureScreenshot(&image))
+		image := p.result("screenshot", chromedp.CaptureScreenshot())
 		must(0, os.WriteFile(filepath.Join(dir, name+".png"), image, 0o644))
 	}
 }
@@ -207,7 +203,9 @@ func TestPlaygroundLesson(t *testing.T) {
 
 func TestPlaygroundWhatIf(t *testing.T) {
 	downloads := t.TempDir()
-	p := openPlayground(t, "", browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow).WithDownloadPath(downloads))
+	p := openPlayground(t, "", command(browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{
+		Behavior: browser.SetDownloadBehaviorBehaviorAllow, DownloadPath: downloads,
+	}))
 	p.set("#example", "rolling-restart")
 	first := p.js(shownDigest)
 	last := first
@@ -369,7 +367,7 @@ func TestPlaygroundMarkup(t *testing.T) {
 	log := bytes.ReplaceAll(must(os.ReadFile("../../docs/examples/checkout-broker.log")), []byte("checkout"), []byte("<img/src=x>"))
 	must(0, os.WriteFile(path, log, 0o644))
 	p.press("#show-diagnose", kb.Enter)
-	p.do(chromedp.SetUploadFiles("#files", []string{path}, chromedp.ByQuery))
+	p.do(chromedp.SetUploadFiles(chromedp.CSS("#files"), []string{path}))
 	staysText("#file-list", "#analysis", "#group", "#findings")
 	p.press("#reproduce", kb.Enter)
 	staysText("#origin")
@@ -399,7 +397,9 @@ func TestPlaygroundLimits(t *testing.T) {
 }
 
 func TestPlaygroundOnADarkPhone(t *testing.T) {
-	dark := emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}})
+	dark := command(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+		Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}},
+	})
 	p := openPlayground(t, "", chromedp.EmulateViewport(360, 780, chromedp.EmulateMobile), dark)
 	fits := func(name string) {
 		t.Helper()
