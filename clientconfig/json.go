@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"strconv"
+	"strings"
 
 	"github.com/tailscale/hujson"
 
@@ -24,7 +25,11 @@ func (r *reader) json() []entry {
 	}
 	var syntax *json.SyntaxError
 	if err := json.Unmarshal(r.text, new(json.RawMessage)); errors.As(err, &syntax) {
-		r.wrong(min(max(int(syntax.Offset)-1, 0), len(r.text)), "not JSON: %s", scenario.Quote(err.Error()))
+		problem := scenario.Quote(err.Error())
+		if strings.HasPrefix(err.Error(), "invalid escape sequence") { // the rest quotes a value, which may be a secret
+			problem = `invalid escape sequence in a string; write a backslash as \\`
+		}
+		r.wrong(min(max(int(syntax.Offset)-1, 0), len(r.text)), "not JSON: %s", problem)
 		return nil
 	}
 	j := &jsonReader{reader: r, decoder: json.NewDecoder(bytes.NewReader(r.text))}

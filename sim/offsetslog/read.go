@@ -124,6 +124,8 @@ func strictly(text []byte, into any) error {
 			return fmt.Errorf("invalid offsets log line: %s", strings.TrimPrefix(err.Error(), "json: "))
 		case other.Field == "":
 			return fmt.Errorf("invalid offsets log line: found %s, expected an object", other.Value)
+		case other.Field == "key" && other.Value == "string":
+			return errors.New("key is not valid base64")
 		}
 		return fmt.Errorf("%s cannot be %s", other.Field, other.Value)
 	}
