@@ -63,7 +63,7 @@ func TestArchivePlayground(t *testing.T) {
 	if err != nil || !strings.HasPrefix(line, "Playground: http://127.0.0.1:") {
 		t.Fatalf("got %q, %v", line, err)
 	}
-	for _, name := range []string{"index.html", "simulate.wasm", "manual.html", "checkout-broker.log"} {
+	for _, name := range []string{"index.html", "simulate.wasmz", "manual.html", "checkout-broker.log"} {
 		if get(t, strings.Fields(line)[1]+name) != read(t, filepath.Join(dir, "playground", name)) {
 			t.Errorf("%s is not the archive's file", name)
 		}

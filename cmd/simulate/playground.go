@@ -48,7 +48,7 @@ looks for it beside the binary, then in the current directory and in ./dist.`,
 
 // findPlayground returns the directory that --dir names, or else the first usual place that has the files.
 func findPlayground(dir string) (string, error) {
-	problem, places := fmt.Sprintf("--dir %s has no index.html and simulate.wasm", dir), []string{dir, filepath.Join(dir, "playground")}
+	problem, places := fmt.Sprintf("--dir %s has no index.html and simulate.wasmz", dir), []string{dir, filepath.Join(dir, "playground")}
 	if dir == "" {
 		problem, places = "its files are not beside this binary", []string{besideBinary("playground"), "playground", "dist/playground"}
 	}

@@ -15,12 +15,12 @@ func TestFindPlayground(t *testing.T) {
 			t.Errorf("%s: got %v", flag, err)
 		}
 	}
-	for _, name := range []string{"index.html", "simulate.wasm"} {
+	for _, name := range []string{"index.html", "simulate.wasmz"} {
 		save(t, filepath.Join("dist", "playground", name), "")
 	}
 	for _, dir := range []string{"", "dist", "dist/playground"} {
 		found, err := findPlayground(dir)
-		if _, missing := os.Stat(filepath.Join(found, "simulate.wasm")); err != nil || missing != nil {
+		if _, missing := os.Stat(filepath.Join(found, "simulate.wasmz")); err != nil || missing != nil {
 			t.Errorf("--dir %q: got %q, %v", dir, found, err)
 		}
 	}

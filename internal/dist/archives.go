@@ -66,7 +66,7 @@ func buildArchives(dir, list string) (err error) {
 	if err != nil {
 		return err
 	}
-	site, err := playground(r, temp)
+	site, err := playground(r)
 	if err != nil {
 		return err
 	}

@@ -63,6 +63,10 @@ type platform struct{ os, arch string }
 func (p platform) goTool(args ...string) (string, error) {
 	c := exec.Command("go", args...)
 	c.Env = append(os.Environ(), "GOOS="+p.os, "GOARCH="+p.arch, "CGO_ENABLED=0", "GOAMD64=v1", "GOARM64=v8.0")
+	if p.arch == "wasm" {
+		// The second implementation of encoding/json adds 180 KB to the download, for speed that the page does not need.
+		c.Env = append(c.Env, "GOEXPERIMENT=nojsonv2")
+	}
 	c.Stderr = os.Stderr
 	out, err := c.Output()
 	if err != nil {

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,8 +16,11 @@ func buildPlayground(dir string) error {
 	if err != nil {
 		return err
 	}
-	site, err := playground(r, dir)
+	site, err := playground(r)
 	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
 	for name, data := range site {
@@ -26,12 +32,12 @@ func buildPlayground(dir string) error {
 	return nil
 }
 
-// playground returns the files of the site. It links the engine in dir.
-func playground(r release, dir string) (files, error) {
+// playground returns the files of the site.
+func playground(r release) (files, error) {
 	const engine, reportFiles = "./cmd/playground", "reports/internal/htmlfmt/html/"
 	wasm := platform{"js", "wasm"}
-	module := filepath.Join(dir, "simulate.wasm")
-	if err := wasm.build(r, engine, module, append(sizeFlags(), "-tags=playground")...); err != nil {
+	module, err := compressedModule(r, wasm, engine)
+	if err != nil {
 		return nil, err
 	}
 	root, err := wasm.goTool("env", "GOROOT")
@@ -42,8 +48,8 @@ func playground(r release, dir string) (files, error) {
 	if err != nil {
 		return nil, err
 	}
-	site := files{}
-	for _, path := range append(sources, module, reportFiles+"page.css", reportFiles+"picture.css", reportFiles+"timeline.js",
+	site := files{"simulate.wasmz": module}
+	for _, path := range append(sources, reportFiles+"page.css", reportFiles+"picture.css", reportFiles+"timeline.js",
 		"docs/examples/checkout-broker.log", "docs/examples/checkout-consumer.log") {
 		source, err := os.ReadFile(path)
 		if err != nil {
@@ -59,14 +65,36 @@ func playground(r release, dir string) (files, error) {
 	}
 	delete(site, "types.d.ts")
 	site["index.html"] = []byte(strings.ReplaceAll(string(site["index.html"]), "@VERSION@", r.version))
-	if site["simulate.wasm"], err = mergeDataSegments(site["simulate.wasm"]); err != nil {
-		return nil, err
-	}
 	if site["manual.html"], err = manual("docs/playground.md", "docs/rebalances.md", "docs/install.md"); err != nil {
 		return nil, err
 	}
 	site[noticesFile], err = notices(wasm, engine)
 	return site, err
+}
+
+// compressedModule builds the engine and gzips it. The page unpacks it, so the download is small on any static host.
+func compressedModule(r release, wasm platform, engine string) ([]byte, error) {
+	temp, err := os.MkdirTemp("", "simulate-wasm")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(temp) }()
+	path := filepath.Join(temp, "simulate.wasm")
+	if err := wasm.build(r, engine, path, sizeFlags()...); err != nil {
+		return nil, err
+	}
+	module, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	if module, err = mergeDataSegments(module); err != nil {
+		return nil, err
+	}
+	var packed bytes.Buffer
+	w, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the level is valid
+	_, err = w.Write(module)
+	err = errors.Join(err, w.Close())
+	return packed.Bytes(), err
 }
 
 // sizeFlags limit inlining and stack buffers for slices to the simulation's inner loop. Elsewhere they mainly add to the

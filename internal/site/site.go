@@ -15,12 +15,12 @@ import (
 
 // Built reports whether a directory holds the playground.
 func Built(dir string) bool {
-	for _, name := range []string{"index.html", "simulate.wasm"} {
-		if _, err := os.Stat(filepath.Join(dir, name)); err != nil {
-			return false
-		}
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
 	}
-	return true
+	// The archives of earlier releases have the engine uncompressed.
+	return has("index.html") && (has("simulate.wasmz") || has("simulate.wasm"))
 }
 
 // Serve serves dir at 127.0.0.1 until ctx ends. Port 0 picks a free one. It calls ready with the page's address.

@@ -4,10 +4,11 @@ import { find } from "./dom.js";
 const timeLimitSeconds = 120;
 
 // Compiled once, so that replacing a cancelled worker is fast.
-const compiled = fetch("simulate.wasm").then((response) => {
-	if (!response.ok) throw new Error(`simulate.wasm: HTTP ${response.status}`);
-	// Not every static host knows the media type that streaming requires.
-	return WebAssembly.compileStreaming(new Response(response.body, { headers: { "Content-Type": "application/wasm" } }));
+// The gzipped file does not end in .gz, because some hosts would have the browser unpack that first.
+const compiled = fetch("simulate.wasmz").then((response) => {
+	if (!response.ok || !response.body) throw new Error(`simulate.wasmz: HTTP ${response.status}`);
+	const module = response.body.pipeThrough(new DecompressionStream("gzip"));
+	return WebAssembly.compileStreaming(new Response(module, { headers: { "Content-Type": "application/wasm" } }));
 });
 
 /** Input that the engine refused. */

@@ -138,3 +138,6 @@ declare class Go {
 
 /** From main_js.go, in the worker. */
 declare function simulate(request: string, files: Uint8Array[], progress: (share: number) => void, done: (reply: string) => void): void;
+
+// The build copies this script from the Go distribution.
+declare module "*/wasm_exec.js";
