@@ -1,4 +1,4 @@
-# Everything needs only Go, but for race (a C compiler) and record (Java 17 and Maven).
+# Everything needs only Go, but for race (a C compiler) and record (Java 25 and Maven).
 
 .PHONY: answer-check default test test-all race golden fuzz tune-check bench pgo bench-peers bench-growth bench-workloads skip-check fidelity reproduction docs record lab
 

@@ -41,7 +41,7 @@ stand_in() {
 	b run "$c" -- /bin/busybox mkdir /tmp /root
 	b config --env PATH=/usr/local/go/bin:/bin --env GOPATH=/go --env GOPROXY=file:///proxy --env GOSUMDB=off \
 		--env GOCACHE=/cache "$c"
-	b commit --quiet --rm "$c" docker.io/library/golang:1.26 >/dev/null
+	b commit --quiet --rm "$c" docker.io/library/golang:1.27 >/dev/null
 }
 
 [[ $(id -u) == 0 ]] || cannot "only root may build one here"

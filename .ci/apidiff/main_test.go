@@ -10,7 +10,7 @@ import (
 func module(t *testing.T, a, core string) api {
 	dir := t.TempDir()
 	err := os.CopyFS(dir, fstest.MapFS{
-		"go.mod":                {Data: []byte("module m\ngo 1.26\n")},
+		"go.mod":                {Data: []byte("module m\ngo 1.27\n")},
 		"a/a.go":                {Data: []byte("package a;" + a)},
 		"b/b.go":                {Data: []byte(`package b; import "m/a"; func Use(a.T) {}`)},
 		"internal/core/core.go": {Data: []byte("package core;" + core)},

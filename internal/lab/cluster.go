@@ -76,7 +76,7 @@ func (c *cluster) compile(ctx context.Context) error {
 	cmd.Dir, cmd.SysProcAttr = dir, &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("cannot build the Java programs, which need Java 17 and Maven: %w\n%s", err, out)
+		return fmt.Errorf("cannot build the Java programs, which need Java 25 and Maven: %w\n%s", err, out)
 	}
 	return nil
 }
