@@ -28,7 +28,7 @@ func (m *merger) containerNamed(owner, name string, at entry) *workload {
 			return w
 		}
 	}
-	w := &workload{candidate: candidate{at: at}, kubernetes: true, owner: owner, container: name}
+	w := &workload{at: at, kubernetes: true, owner: owner, container: name}
 	m.services = append(m.services, w)
 	return w
 }

@@ -32,7 +32,7 @@ func (l *clientLog) runs() []*run {
 			starts = false
 		}
 		if i == 0 || starts {
-			all = append(all, &run{clientLog: clientLog{of: l.of, pauses: l.pauses}, generation: logs.Unknown, joined: -1})
+			all = append(all, &run{of: l.of, pauses: l.pauses, generation: logs.Unknown, joined: -1})
 		}
 		r := all[len(all)-1]
 		if c.joined() {

@@ -151,7 +151,7 @@ func (g *group) pendingRevocations() (all []change) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(g.live)) {
 		if m := g.live[id]; m.revoking != nil {
-			all = append(all, change{clue: clue{kind: logs.MemberReconciled, at: g.course.last, member: id}, polled: m.Joined, revoking: m.revoking})
+			all = append(all, change{kind: logs.MemberReconciled, at: g.course.last, member: id, polled: m.Joined, revoking: m.revoking})
 		}
 	}
 	return all

@@ -68,7 +68,7 @@ func (v *view) evicted(g *group, c *client, e *logs.Event, at logs.Instant) {
 	c.evicted = true
 	c.Evicted++
 	member := cmp.Or(e.Member, c.Member)
-	r := &removal{Eviction: Eviction{At: at, Member: member, Seen: true, SlowPoll: hint, Line: e.Place}, who: cmp.Or(ClientOf(member), c.Name)}
+	r := &removal{At: at, Member: member, Seen: true, SlowPoll: hint, Line: e.Place, who: cmp.Or(ClientOf(member), c.Name)}
 	if last := c.joins.last(); last != nil && last.Synced != logs.NoTime {
 		r.sinceJoin = at.Sub(last.Synced)
 	}

@@ -41,7 +41,7 @@ func (l *Log) choose(ctx context.Context, o *Options) (*selected, error) {
 	if err != nil {
 		return nil, err
 	}
-	x := &selected{log: l, group: g, Selection: Selection{Groups: len(l.Analysis.Groups)}}
+	x := &selected{log: l, group: g, Groups: len(l.Analysis.Groups)}
 	if l.OnlyGroup() != nil {
 		x.Groups = 1
 	}

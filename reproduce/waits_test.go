@@ -11,9 +11,9 @@ import (
 func joinPhases(seconds ...time.Duration) (all []moment) {
 	for i, length := range seconds {
 		start := time.Duration(i) * 2 * time.Minute
-		all = append(all, moment{key: key{kind: logs.Preparing}, at: start, state: true},
-			moment{key: key{kind: logs.Completing}, at: start + length*time.Second, state: true},
-			moment{key: key{kind: logs.AssignmentReceived}, at: start + length*time.Second, state: true})
+		all = append(all, moment{kind: logs.Preparing, at: start, state: true},
+			moment{kind: logs.Completing, at: start + length*time.Second, state: true},
+			moment{kind: logs.AssignmentReceived, at: start + length*time.Second, state: true})
 	}
 	return all
 }

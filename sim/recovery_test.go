@@ -13,10 +13,10 @@ import (
 // After a passing fault, every client must consume again, and skip-quiet must find the steady state again.
 func TestConsumingAndSkippingResume(t *testing.T) {
 	var fleets []string
-	for _, client := range strings.Fields("java java-2.0 spring streams librdkafka franz-go sarama kafka-go kafkajs kafka-python kafka-python-2.0 aiokafka") {
+	for client := range strings.FieldsSeq("java java-2.0 spring streams librdkafka franz-go sarama kafka-go kafkajs kafka-python kafka-python-2.0 aiokafka") {
 		fleets = append(fleets, fmt.Sprintf("client = %q", client))
 	}
-	for _, client := range strings.Fields("java spring librdkafka franz-go") {
+	for client := range strings.FieldsSeq("java spring librdkafka franz-go") {
 		fleets = append(fleets, fmt.Sprintf("client = %q, %s", client, kip848))
 	}
 	faults := []string{

@@ -274,8 +274,8 @@ func (w *world) classOf(a *actor, c *consumers.Cadence, rate float64) *quiet.Cla
 	s, p, f := w.scenario, c.Plan, processOf(a).fleet
 	key := classKey{
 		Pace: c.Pace, fleet: a.fleet, client: p.Client, partitions: len(c.Assigned),
-		Setting: quiet.Setting{Rate: rate, Tolerance: w.scalerTolerance(c)},
-		poll:    p.PollTimeout, maxPoll: p.Config.MaxPollInterval, request: p.Config.RequestTimeout, idle: p.Config.IdleTimeout,
+		Rate: rate, Tolerance: w.scalerTolerance(c),
+		poll: p.PollTimeout, maxPoll: p.Config.MaxPollInterval, request: p.Config.RequestTimeout, idle: p.Config.IdleTimeout,
 		processing: [2]time.Duration{p.Processing.A, p.Processing.B}, perRecord: [2]time.Duration{p.PerRecord.A, p.PerRecord.B},
 	}
 	if rate == 0 {

@@ -49,7 +49,7 @@ func TestEventsOnOneThread(t *testing.T) {
 				}
 			}
 			want := map[string]int{}
-			for _, step := range strings.Fields(c.want) {
+			for step := range strings.FieldsSeq(c.want) {
 				want[step]++
 			}
 			if fmt.Sprint(seen) != fmt.Sprint(want) || evictions != c.evictions {

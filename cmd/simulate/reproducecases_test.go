@@ -50,7 +50,7 @@ func TestReproduceCases(t *testing.T) {
 	} {
 		t.Run(c.logs, func(t *testing.T) {
 			args := []string{"reproduce", "-o", filepath.Join(t.TempDir(), "incident.toml")}
-			for _, log := range strings.Fields(c.logs) {
+			for log := range strings.FieldsSeq(c.logs) {
 				args = append(args, filepath.Join("testdata/cases", log))
 			}
 			text, err := simulate(args...)

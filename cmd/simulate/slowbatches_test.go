@@ -54,7 +54,7 @@ func TestSlowReturnsOfStaticMembersAreNoDuplicateID(t *testing.T) {
 
 	screen := screenOf(t, "analyze", "server.log")
 
-	if slow := strings.Index(screen, "slow processing"); slow < 0 || strings.Contains(screen[:slow], "duplicate") {
+	if before, _, ok := strings.Cut(screen, "slow processing"); !ok || strings.Contains(before, "duplicate") {
 		t.Errorf("want slow processing before a duplicate ID in\n%s", screen)
 	}
 }

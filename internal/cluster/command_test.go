@@ -93,7 +93,7 @@ func TestCommandsOfTheGuide(t *testing.T) {
 			if strings.Contains(r.stdout, address+":0") {
 				t.Errorf("%s: a cluster has no line numbers:\n%s", line, r.stdout)
 			}
-			for _, arg := range strings.Fields(args) {
+			for arg := range strings.FieldsSeq(args) {
 				if strings.HasSuffix(arg, ".toml") {
 					wantText(t, string(must(os.ReadFile(arg))), `"group-1"`)
 					command.run(t, 0, "check", arg)

@@ -52,7 +52,7 @@ func Report(g *incident.Group, o incident.Options) finding.Group {
 	var errors []finding.Cause
 	for _, e := range g.Errors {
 		sentence := describeError(e.Name).cause
-		errors = append(errors, finding.Cause{Cause: incident.Cause{Lines: e.Lines}, Name: clientError, Sentence: sentence})
+		errors = append(errors, finding.Cause{Lines: e.Lines, Name: clientError, Sentence: sentence})
 	}
 	if r.Findings[0].Verdict == finding.ClientError {
 		r.Causes, errors = errors, r.Causes

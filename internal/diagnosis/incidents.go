@@ -198,7 +198,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		in := d.newIncident(incident.FaultDeployment.Title(), stops[0].At)
 		in.Routine, in.Findings = true, []finding.Finding{{
 			Verdict: finding.NoProblem, Summary: "had " + metrics.Plural(len(stops), "graceful stop"), At: stops[0].At,
-			Explanation: finding.Explanation{Name: incident.FaultDeployment.String(), Lines: stops[0].Lines},
+			Name: incident.FaultDeployment.String(), Lines: stops[0].Lines,
 		}}
 		all, faults = append(all, in), append(faults, stops)
 	}

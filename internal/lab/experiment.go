@@ -126,7 +126,7 @@ func (x *experiment) drive(ctx context.Context, p *process, start time.Duration)
 			j.kill()
 		}
 	}()
-	steps := []step{{Event: scenario.Event{At: start, Do: scenario.Start}}}
+	steps := []step{{At: start, Do: scenario.Start}}
 	for _, s := range x.steps {
 		if s.who() == p.name {
 			steps = append(steps, s)

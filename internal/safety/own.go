@@ -48,13 +48,13 @@ func Costs(s *scenario.Scenario, group string) (costs []Cost) {
 	if slices.ContainsFunc(remedy.Fleets(s, group), func(f *scenario.Fleet) bool { return len(f.Pauses) > 0 }) {
 		background := *s
 		background.Events = nil
-		costs = append(costs, Cost{Fault: Fault{Name: "random pauses", Scenario: &background, Group: group}, PerDay: 24 / s.Duration.Hours()})
+		costs = append(costs, Cost{Name: "random pauses", Scenario: &background, Group: group, PerDay: 24 / s.Duration.Hours()})
 	}
 	if len(rest.Events) > 0 {
 		for i := range rest.Fleets {
 			rest.Fleets[i].Pauses = nil
 		}
-		costs = append(costs, Cost{Fault: Fault{Name: "the events without a rate", Scenario: &rest, Group: group}, PerDay: 1})
+		costs = append(costs, Cost{Name: "the events without a rate", Scenario: &rest, Group: group, PerDay: 1})
 	}
 	return costs
 }

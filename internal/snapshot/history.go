@@ -136,7 +136,7 @@ func (h *History) group(name string, partition int32) *groupHistory {
 		}
 		p := h.partition(partition)
 		g = &groupHistory{
-			Group: Group{Name: name, Protocol: wire.ClassicProtocol, HistoryFromMs: h.at, HistoryCut: p.cut}, partition: p,
+			Name: name, Protocol: wire.ClassicProtocol, HistoryFromMs: h.at, HistoryCut: p.cut, partition: p,
 			members: map[string]*memberHistory{}, owners: map[wire.TopicPartition]*memberHistory{}, progress: map[wire.TopicPartition]*progress{},
 		}
 		h.groups[name], p.groups = g, append(p.groups, g)

@@ -57,7 +57,7 @@ func (p *Page) Line(s string) {
 // pieces splits a text at its blanks and cuts words that are wider than most.
 func pieces(text string, most int) []string {
 	var list []string
-	for _, word := range strings.Split(text, " ") {
+	for word := range strings.SplitSeq(text, " ") {
 		for Columns(word) > most {
 			cut := len(string([]rune(word)[:most]))
 			if dot := strings.LastIndexByte(word[:cut], '.'); dot >= cut/2 { // a setting reads better in its parts

@@ -38,7 +38,7 @@ type layout struct {
 
 // Lay draws the focus of the first picture for each picture. Measure returns the width of a text of 12 pixels.
 func Lay(pictures []picture.Picture, measure func(text string, bold bool) float64) *Sheet {
-	l := &layout{Sheet: Sheet{Width: sheetWidth, Height: margin}, measure: measure, states: map[int]bool{}}
+	l := &layout{Width: sheetWidth, Height: margin, measure: measure, states: map[int]bool{}}
 	if len(pictures) == 0 {
 		return &l.Sheet
 	}

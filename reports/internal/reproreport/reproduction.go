@@ -57,7 +57,7 @@ func Text(w io.Writer, r reproduce.Reproduction, a answer.Incident, verbose bool
 	}
 	var p *page
 	for i, room := range tried {
-		p = &page{Page: textfmt.Page{All: verbose}, room: room, r: &r, a: a}
+		p = &page{All: verbose, room: room, r: &r, a: a}
 		p.write()
 		if lines := bytes.Count(p.Bytes(), []byte("\n")); lines <= screen || i == len(tried)-2 && lines <= mostLines {
 			break

@@ -15,7 +15,7 @@ import (
 
 // statesOf lists the states that a group can have been in.
 func statesOf(g *metrics.Group) (all []wire.GroupState) {
-	for s := wire.NoGroup; s < wire.NumGroupStates; s++ {
+	for s := range wire.NumGroupStates {
 		all = append(all, s)
 	}
 	if g.Consumer != nil {

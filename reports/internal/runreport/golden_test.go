@@ -26,7 +26,7 @@ func TestTextIsTame(t *testing.T) {
 		if err := answeredText(&b, run.Report(), textfmt.TextOptions{All: true}); err != nil {
 			t.Fatal(err)
 		}
-		for _, line := range strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n") {
+		for line := range strings.SplitSeq(strings.TrimSuffix(b.String(), "\n"), "\n") {
 			if textfmt.Columns(line) > textfmt.Width {
 				t.Errorf("%d columns: %q", textfmt.Columns(line), line)
 			}

@@ -319,7 +319,7 @@ func (n names) consumerState(group string, s coordinator.ConsumerSnapshot) Group
 			regexes[regex] = notNull(resolved.Topics)
 		}
 	}
-	return GroupState{Group: group, State: value(s.State.String()), Consumer: canonical(o)}
+	return GroupState{Group: group, State: new(s.State.String()), Consumer: canonical(o)}
 }
 
 // changeTopics applies a metadata op. Recorders give the nth topic the ID Uuid(7, n).

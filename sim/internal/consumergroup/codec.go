@@ -39,7 +39,7 @@ func Decode(key, value []byte) (*Record, error) {
 	if value == nil {
 		return r, nil
 	}
-	v := reader{Reader: kbin.Reader{Src: value}}
+	v := reader{Src: value}
 	if version := v.Int16(); version != 0 {
 		return nil, fmt.Errorf("group %q: %v version %d is not known; the latest is 0", r.Group, r.Type, version)
 	}
@@ -81,7 +81,7 @@ func (r *reader) epoch() wire.Generation { return wire.Generation(r.Int32()) }
 func (r *reader) tags(first func(*reader)) {
 	for n := r.Uvarint(); n > 0 && r.Ok(); n-- {
 		tag := r.Uvarint()
-		field := reader{Reader: kbin.Reader{Src: r.Span(int(r.Uvarint()))}}
+		field := reader{Src: r.Span(int(r.Uvarint()))}
 		if tag == 0 && first != nil {
 			first(&field)
 			r.invalid = r.invalid || !field.valid()

@@ -77,7 +77,7 @@ func (p *Client) Striding() bool { return p.StrideUntil != 0 }
 // BaseCadence returns the Cadence of a plain poll loop, which each library adjusts.
 func (p *Client) BaseCadence() (Cadence, bool) {
 	k := &p.Plan.Config
-	c := Cadence{Plan: p.Plan, Assigned: p.Assigned, Pace: Pace{Session: k.SessionTimeout, Sleep: PollCost, Batch: k.MaxPollRecords, Workers: 1}}
+	c := Cadence{Plan: p.Plan, Assigned: p.Assigned, Session: k.SessionTimeout, Sleep: PollCost, Batch: k.MaxPollRecords, Workers: 1}
 	c.Timers[HeartbeatTimer].Interval = k.HeartbeatInterval
 	if k.AutoCommit {
 		c.Timers[CommitTimer].Interval = k.AutoCommitInterval

@@ -51,8 +51,7 @@ func Unexpected(err wire.Err) Failure { return Failure{Err: err, Exception: "Kaf
 // Thrown returns the failure by an exception of the leader's assignor, or of reading its assignment.
 func Thrown(err error) Failure {
 	f := Unexpected(wire.UnknownServerError)
-	var e assignors.Exception
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[assignors.Exception](err); ok {
 		f.Exception = string(e)
 	}
 	return f
