@@ -30,20 +30,25 @@ func inSeries(all []Fault, matches func(*Fault) bool) (list [][]*Fault) {
 
 // repeatsClient reports whether one consumer has several of some faults. Consumers that all share a client ID cannot be told apart.
 func repeatsClient(faults []*Fault) bool {
+	clients := countClients(faults)
+	return clients > 1 && clients < len(faults)
+}
+
+func countClients(faults []*Fault) int {
 	clients := map[string]bool{}
 	for _, f := range faults {
 		clients[f.Client] = true
 	}
-	return len(clients) > 1 && len(clients) < len(faults)
+	return len(clients)
 }
 
 // noteRollouts decides the faults that form a rolling deployment: leaves without a reason, which only Java and franz-go
 // give, evictions of members that stop without LeaveGroup, and those of static members whose restart outlasts their session.
 func (c *classifier) noteRollouts(members int) {
+	// Two members of three may also have had a poll timeout each.
+	areMost := func(n int) bool { return n >= max(2, min(3, members)) && 2*n > members }
 	isRollout := func(steps []*Fault, restart, delay time.Duration) bool {
-		// Two members of three may also have had a poll timeout each.
-		most := len(steps) >= max(2, min(3, members)) && 2*len(steps) > members
-		return most && c.replacedInTurn(steps, restart, delay)
+		return areMost(len(steps)) && c.replacedInTurn(steps, restart, delay)
 	}
 	for _, leaves := range inSeries(c.faults, func(f *Fault) bool { return f.Symptom == SymptomLeft }) {
 		timely := slices.DeleteFunc(slices.Clone(leaves), func(f *Fault) bool { return f.blocked >= max(slowJoin, c.rejoin) })
@@ -108,7 +113,7 @@ func (c *classifier) noteRollouts(members int) {
 		}
 	}
 	for _, restarts := range inSeries(c.faults, c.mayBeStaticRestart) {
-		if !isRollout(restarts, rolloutStep, 0) {
+		if !areMost(countClients(restarts)) || !isRollout(restarts, rolloutStep, 0) {
 			continue
 		}
 		for _, f := range restarts {

@@ -58,7 +58,8 @@ func (g *group) weigh(out *Group) {
 	}
 	c.tallies[SlowRejoin].signs += c.notRejoined
 	c.tallies[BrokerPause].signs = c.bursts
-	periodic := c.fiveMinutes > 0 && 2*c.fiveMinutes >= out.LeaveCount // a few restarts meet that interval by chance
+	// A few restarts meet that interval by chance.
+	periodic := out.LeaveCount > 0 && 2*c.fiveMinutes >= out.LeaveCount
 	if periodic && c.tallies[PollTimeouts].signs == 0 && c.tallies[Restarts].signs > 0 && !g.saidWhy() && !out.leavesExplained() {
 		c.tallies[PollTimeouts] = tally{rebalances: c.tallies[Restarts].rebalances, signs: c.fiveMinutes, lines: c.tallies[Restarts].lines}
 	}
