@@ -86,7 +86,7 @@ func (k *kafka) tool(name string, args ...string) {
 func (k *kafka) start(name string, args ...string) *exec.Cmd {
 	log := must(os.OpenFile(k.path(name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o666))
 	cmd := exec.Command("java", append([]string{
-		"-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xverify:none", "-Duser.timezone=UTC",
+		"-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Duser.timezone=UTC",
 		"-cp", k.classpath, "Fixture",
 	}, args...)...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = k.dir, log, log

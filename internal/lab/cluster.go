@@ -124,7 +124,7 @@ func (c *cluster) start(role string, p properties, log string) (*jvm, error) {
 	}
 	defer func() { _ = out.Close() }() // the child has its own descriptor
 	args := []string{
-		"-Xmx768m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xverify:none",
+		"-Xmx768m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData",
 		"-Duser.timezone=UTC", "-Djava.io.tmpdir=" + c.scratch, "-cp", c.classpath, "Lab", role, "bootstrap.servers=" + c.address,
 	}
 	for key, value := range p {
