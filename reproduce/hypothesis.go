@@ -18,6 +18,7 @@ import (
 type hypothesis struct {
 	kind   incident.FaultKind
 	rivals []incident.FaultKind // the kinds that have a hypothesis of their own
+	fenced []string             // the consumers that may have fenced themselves
 
 	minorLeaves bool // leaves keep their likeliest cause
 	worseFault  bool // the logs show more than leaves, or leaves with the timing of poll timeouts
@@ -35,7 +36,9 @@ func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
 	if f.Kinds[0] == incident.FaultCrash && slices.Contains(h.rivals, h.kind) && !slices.Contains(h.rivals, incident.FaultCrash) {
 		return incident.FaultCrash
 	}
-	if slices.Contains(f.Kinds, h.kind) {
+	// A late request explains a fencing, but says nothing about the evictions of other consumers.
+	bystander := h.kind == incident.FaultNetwork && len(h.fenced) > 0 && !slices.Contains(h.fenced, f.Client)
+	if slices.Contains(f.Kinds, h.kind) && !bystander {
 		return h.kind
 	}
 	if f.Kinds[0] == incident.FaultCrash && h.kind == incident.FaultRestart { // a pause would make a longer session seem to help
@@ -165,9 +168,10 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 		}
 		possible = union(possible, same[0].Kinds...)
 	}
+	h := hypothesis{kind: assume, rivals: kinds, fenced: selfFenced(ranked), minorLeaves: minorLeaves, worseFault: worseFault}
 	switch {
 	case slices.Contains(possible, assume):
-		return []hypothesis{{kind: assume, rivals: kinds, minorLeaves: minorLeaves, worseFault: worseFault}}, nil
+		return []hypothesis{h}, nil
 	case assume != "" && kinds == nil:
 		return nil, fmt.Errorf("--assume %s: the logs show no fault to explain", scenario.Brief(string(assume)))
 	case assume != "":
@@ -176,10 +180,20 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 		return []hypothesis{{}}, nil
 	}
 	var all []hypothesis
-	for _, k := range kinds {
-		all = append(all, hypothesis{kind: k, rivals: kinds, minorLeaves: minorLeaves, worseFault: worseFault})
+	for _, h.kind = range kinds {
+		all = append(all, h)
 	}
 	return all, nil
+}
+
+// selfFenced returns the consumers whose fencing a late request of their own can explain.
+func selfFenced(ranked [][]incident.Fault) (clients []string) {
+	for _, f := range slices.Concat(ranked...) {
+		if f.Symptom == incident.SymptomFenced && slices.Contains(f.Kinds, incident.FaultNetwork) {
+			clients = union(clients, f.Client)
+		}
+	}
+	return clients
 }
 
 // briefBesideRemoval reports whether some faults are only short waits, in a log whose worst fault removed a member.

@@ -282,12 +282,21 @@ autoscaler = { min = 4, max = 9, stabilization = "60s", demand = [`+demand+"] }"
 // A request from before the outage arrives late and fences the consumer's new member.
 func TestAConsumerThatFencedItselfHasNoDuplicate(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveLog(t, "duration = \"9m\"\ntopic = [{ name = \"t\", partitions = 8 }]", fleetOf("librdkafka", 4, "0s", true)+`
+	crash := eventAt("30s", "restart", `who = "app-1"`, "graceful = false", `down = "50s"`)
+	for seconds := 100; seconds > 50; seconds -= testenv.Scale(25, 5) {
+		drop := func(who string) string {
+			return eventAt("2m", "drop", "who = "+who, fmt.Sprintf(`for = "%ds"`, seconds))
+		}
+		for _, events := range []string{drop(`["app-2", "app-4"]`), crash + drop(`"app-2"`)} {
+			saveLog(t, "duration = \"9m\"\ntopic = [{ name = \"t\", partitions = 8 }]", fleetOf("librdkafka", 4, "0s", true)+`
 pod.kind = "statefulset"
-config.partition.assignment.strategy = "cooperative-sticky"`, eventAt("2m", "drop", `who = ["app-2", "app-4"]`, `for = "100s"`))
-	if page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml"); !strings.Contains(page, "Fix If it was network loss, fix") {
-		t.Error(page)
+config.partition.assignment.strategy = "cooperative-sticky"`, events)
+
+			wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "If so, fix the network fault", "(assumes network)")
+		}
 	}
+	// No run of the Java client fences itself. That leaves a run with a second process, which is no evidence for one.
+	wantAll(t, screenOf(t, "reproduce", "server.log", "--client", "java", "-o", "incident.toml"), "Fix If it was network loss, fix")
 }
 
 func TestOneUnluckyPodIsNoCrashLoop(t *testing.T) {
