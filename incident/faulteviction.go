@@ -58,7 +58,7 @@ func (c *classifier) evicted(f *Fault, i int) {
 			FaultPause, FaultNetwork, FaultCoordinator)
 	case afterLoad && f.Successor != "" && elapsed(f.At, f.Until) <= restartWithin:
 		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
-	case afterLoad && c.leftBeforeLoad():
+	case (afterLoad || own == nil && c.outlivedLoad(f, i)) && c.leftBeforeLoad():
 		f.Also = []FaultKind{FaultDeployment}
 		f.conclude("Other members left just before the coordinator moved, so it may have shut down when no broker could take its "+
 			"LeaveGroup.", FaultCrash, FaultNetwork)
@@ -84,6 +84,15 @@ func (c *classifier) fencedAfterLoad(f *Fault, i int) {
 	} else if session := elapsed(c.clues[c.loaded].at, f.At); session < kafka.DefaultSession-time.Second {
 		f.Detail = faultdetail.ShortSession
 	}
+}
+
+// outlivedLoad reports whether a member from before the latest load expired for good in the first generation after it.
+// A member that sends JoinGroup and then exits counts as joined, so its session starts again with that generation.
+func (c *classifier) outlivedLoad(f *Fault, i int) bool {
+	if c.loaded < 0 || c.added[f.Member] > c.loaded || f.Successor != "" || elapsed(c.clues[c.loaded].at, f.At) > 2*soonAfterLoad {
+		return false
+	}
+	return c.completed == c.loaded+slices.IndexFunc(c.clues[c.loaded:i], ofKind(logs.Completing))
 }
 
 // leftBeforeLoad reports whether a member sent LeaveGroup within a minute before the latest load, as in a deployment.

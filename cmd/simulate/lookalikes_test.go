@@ -323,3 +323,42 @@ func TestARejoinLoopHasTheCausesThatItsReasonAllows(t *testing.T) {
 	saveLog(t, halfHour, fleetOf("kafka-go", 4, "0s", false), eventAt("5m", "reset", `who = "app"`, `every = "2m"`))
 	wantAll(t, screenOf(t, "analyze", "server.log"), "lost connections")
 }
+
+// Members need a few seconds to find a new coordinator. A rebalance that waits for that shows no fault of a consumer.
+func TestAShortWaitAfterAFailoverIsNoFaultOfAConsumer(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, at := range []string{"5m10s", "5m11s", "5m12s", "5m13s"} {
+		failover := eventAt(at, "broker-restart", `broker = "coordinator(app)"`, `down = "60s"`, "graceful = false")
+		saveLog(t, twelveMinutes, fleetOf("franz-go", 6, "3s", false), rolloutOf("deployment")+failover)
+
+		screen := screenOf(t, "reproduce", "server.log", "-o", at+".toml")
+
+		if !strings.Contains(screen, "coordinator") || strings.Contains(screen, "slow processing") {
+			t.Errorf("failover at %s: want the coordinator and no slow consumer in\n%s", at, screen)
+		}
+	}
+}
+
+// If a failover in a deployment leaves the group waiting for a member that has shut down, analyze gives the fix that run does.
+func TestAStuckGroupAfterAFailoverInADeploymentGetsItsFix(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stuck := 0
+	for _, client := range []string{"franz-go", "java", "librdkafka"} {
+		for ms := 304_000; ms < 316_000; ms += testenv.Scale(1000, 250) {
+			failover := eventAt(fmt.Sprintf("%dms", ms), "broker-restart", `broker = "coordinator(app)"`, `down = "60s"`, "graceful = false")
+			saveLog(t, twelveMinutes, fleetOf(client, 6, "3s", false), rolloutOf("deployment")+failover)
+
+			screen := screenOf(t, "analyze", "server.log")
+
+			if strings.HasPrefix(screen, "STUCK") {
+				stuck++
+				if !strings.Contains(screen, "Restart brokers while the group is stable") {
+					t.Errorf("%s, failover at %d ms: %s", client, ms, screen)
+				}
+			}
+		}
+	}
+	if stuck == 0 {
+		t.Error("no group was stuck")
+	}
+}

@@ -204,6 +204,9 @@ func (d *diagnoser) missingSync() (e finding.Explanation) {
 	if d.mayOmitAssignments() {
 		e.Candidates = []finding.Candidate{{Cause: "filtered log", Check: `the full log has "Assignment received" lines`}}
 	}
+	if d.mayHaveLostALeave() {
+		offerLostLeave(&e)
+	}
 	offer(&e, "slow leader", `the client log goes on, without "synced"`, d.client.fixes(answer.FastAssignor))
 	if !LeaderSurvived(d.Group) {
 		offer(&e, incident.FaultCrash.Title(), incident.FaultCrash.Check(), d.client.fixes(answer.FindCrash))

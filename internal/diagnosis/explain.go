@@ -167,6 +167,9 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	if d.lateJoinInBrokerLog(f) && detail == incident.NoDetail {
 		d.offerMove(&e, f)
 	}
+	if f.Symptom == incident.SymptomExpired && exited(f.Kinds[0]) && d.followsFailoverInDeployment(f.At) {
+		offerLostLeave(&e)
+	}
 	var tolerate []answer.Fix // a longer session timeout, unless the member more likely exited
 	for _, kind := range slices.Concat(f.Kinds, f.Also) {
 		title, check, fixes := detail.Title(kind), kind.Check(), d.fixesFor(f, kind, blocking)

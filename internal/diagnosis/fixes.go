@@ -126,7 +126,10 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if f.Detail == faultdetail.ShortSession {
 			first = append(first, answer.RaiseSession)
 		}
-		first = append(first, answer.CheckBrokers, answer.ReachBrokers)
+		if first = append(first, answer.CheckBrokers); d.mayHaveLostALeave() {
+			first = append(first, answer.RestartApart)
+		}
+		first = append(first, answer.ReachBrokers)
 	default:
 		x.Fault, x.Static = answer.DuplicateID, true
 	}

@@ -191,3 +191,22 @@ func (d *diagnoser) disturbed(s *incident.Span) bool {
 	}
 	return slices.ContainsFunc(d.Faults, ofMember) || slices.ContainsFunc(d.Rebalances, costly)
 }
+
+// followsFailoverInDeployment reports whether a session expired soon after the coordinator moved while members were leaving.
+// That member may have shut down when no broker could take its LeaveGroup.
+func (d *diagnoser) followsFailoverInDeployment(expiry logs.Instant) bool {
+	const twoSessions = 2 * time.Minute // the end of a join phase restarts the session timer
+	return slices.ContainsFunc(d.Faults, func(load incident.Fault) bool {
+		leftThen := func(l incident.Leave) bool { return !l.PollTimeout && l.At.Sub(load.At).Abs() < time.Minute }
+		justBefore := load.At != logs.NoTime && load.At < expiry && expiry.Sub(load.At) < twoSessions
+		return load.Symptom == incident.SymptomCoordinator && justBefore && slices.ContainsFunc(d.Leaves, leftThen)
+	})
+}
+
+func (d *diagnoser) mayHaveLostALeave() bool {
+	return slices.ContainsFunc(d.Evictions, func(e incident.Eviction) bool { return d.followsFailoverInDeployment(e.At) })
+}
+
+func offerLostLeave(e *finding.Explanation) {
+	offer(e, "LeaveGroup lost in a failover", "it shut down while the coordinator moved", answer.Describe(answer.Client{}, answer.RestartApart))
+}
