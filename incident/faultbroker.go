@@ -481,8 +481,9 @@ func (c *classifier) joinPhase(end int) {
 		}
 		break
 	}
-	if c.justLoaded(&f) && elapsed(c.clues[c.loaded].at, f.At) < prompt && f.ordinaryWait() {
-		return // the members were still finding the new coordinator
+	findingCoordinator := c.justLoaded(&f) && elapsed(c.clues[c.loaded].at, f.At) < prompt
+	if findingCoordinator && f.ordinaryWait() {
+		return
 	}
 	if len(f.Kinds) > 1 && took <= longWait+simultaneous {
 		f.Evidence += " A heartbeat interval that long would also explain it."

@@ -180,7 +180,8 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 		return []hypothesis{{}}, nil
 	}
 	var all []hypothesis
-	for _, h.kind = range kinds {
+	for _, kind := range kinds {
+		h.kind = kind
 		all = append(all, h)
 	}
 	return all, nil

@@ -126,7 +126,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if f.Detail == faultdetail.ShortSession {
 			first = append(first, answer.RaiseSession)
 		}
-		if first = append(first, answer.CheckBrokers); d.mayHaveLostALeave() {
+		first = append(first, answer.CheckBrokers)
+		if d.mayHaveLostALeave() {
 			first = append(first, answer.RestartApart)
 		}
 		first = append(first, answer.ReachBrokers)
