@@ -7,6 +7,7 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"time"
 
@@ -167,4 +168,21 @@ func notALog(name string, head []byte) error {
 		return &foreignError{name, "is not text", "use a text log, plain or compressed (gzip, bzip2, xz, zstd)"}
 	}
 	return nil
+}
+
+var ownSchema = regexp.MustCompile(`^\{\s*"schema":\s*"simulate\.([a-z-]+)/`)
+
+// ownOutput refuses a trace or a JSON report. Both quote single log messages, which would pass for a whole log.
+func ownOutput(name string, head []byte) error {
+	match := ownSchema.FindSubmatch(head)
+	if match == nil {
+		return nil
+	}
+	switch string(match[1]) {
+	case "snapshot", "offsets":
+		return nil
+	case "trace":
+		return &foreignError{name, "is the trace of a run", `write that run's log with "simulate run --format broker-log"`}
+	}
+	return &foreignError{name, "is a report of simulate", "give the broker and consumer logs instead"}
 }

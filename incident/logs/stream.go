@@ -87,6 +87,9 @@ func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 		return nil, err
 	}
 	head, _ := io.ReadAll(io.LimitReader(plain, headBytes)) // what goes wrong is met again when it is read
+	if err := ownOutput(path, head); err != nil {
+		return nil, err
+	}
 	if !s.detect(head, r) {
 		s.detectDateOrder(io.MultiReader(bytes.NewReader(head), plain))
 	}
@@ -190,6 +193,9 @@ func (s *stream) open(ctx context.Context, r *Reader) error {
 	if !s.looked {
 		head, err := io.ReadAll(io.LimitReader(plain, headBytes))
 		plain = io.MultiReader(bytes.NewReader(head), failing{err}, plain)
+		if err := ownOutput(s.source.Name, head); err != nil {
+			return err
+		}
 		if !s.detect(head, r) {
 			file, err := s.spool(plain)
 			if err != nil {
