@@ -21,6 +21,8 @@ type causes struct {
 	saidFor CauseKind // what that means
 	leaving leaving   // what a client said last as its reason to leave
 
+	tasksHandedOver bool // the last rebalance was the second round of a Streams rebalance
+
 	unexplained    removals // that only clients saw, with no hint at the cause
 	hinted         removals // whose message blames the poll loop
 	missedJoin     removals // that followed a rebalance notice
@@ -100,6 +102,7 @@ func (c *causes) begun(g *group, r *round, text string) {
 	if kind, ok := c.behind(g, r, text); ok {
 		c.count(kind, r)
 	}
+	c.tasksHandedOver = r.ClientReason == trace.TaskHandover
 }
 
 // count takes that something is behind a rebalance; NumCauseKinds: as little as is behind the one before.
@@ -210,7 +213,9 @@ func (c *causes) rejoinedFor(r *round) CauseKind {
 	if r.ClientReason != c.said {
 		c.said, c.saidFor = r.ClientReason, c.heard(r.ClientReason)
 	}
-	if c.saidFor == follows || r.ClientReason == "" && r.From == CompletingRebalance {
+	// Streams moves tasks in a second round. If that round needs another, its assignment does not converge.
+	secondRound := r.ClientReason == trace.TaskHandover && !c.tasksHandedOver
+	if c.saidFor == follows || secondRound || r.ClientReason == "" && r.From == CompletingRebalance {
 		return c.before
 	}
 	if r.ClientReason == "" {
@@ -379,8 +384,10 @@ func (c *causes) burst(members, groups int, line logs.Place) {
 // steady notices that members of one client id come some five minutes one after the other, the default of
 // max.poll.interval.ms.
 func (c *causes) steady(p *process, at logs.Instant) {
+	const least, most = 285 * time.Second, 330 * time.Second
 	if p.joinedAt != logs.NoTime {
-		if d := at.Sub(p.joinedAt); d >= 285*time.Second && d <= 330*time.Second {
+		leftBeforeTimeout := p.leftAt >= p.joinedAt && p.leftAt.Sub(p.joinedAt) < least
+		if d := at.Sub(p.joinedAt); d >= least && d <= most && !leftBeforeTimeout {
 			c.fiveMinutes++
 		}
 	}

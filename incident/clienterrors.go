@@ -10,6 +10,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/kafka"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 // ClientError is an error of configuration or application code that clients of a group logged.
@@ -315,7 +316,7 @@ func (v *view) backdateJoin(g *group, c *client, e *logs.Event, at logs.Instant)
 
 // statedReason counts a client's own reason for rejoining, also when the group is already rebalancing.
 func (v *view) statedReason(g *group, e *logs.Event, at logs.Instant) {
-	if e.Kind != logs.RejoinRequested || e.Text == "" {
+	if e.Kind != logs.RejoinRequested || e.Text == "" || e.Text == trace.TaskHandover {
 		return
 	}
 	if kind := saidFor(e.Text); kind == MetadataChanges || kind == Enforced && enforced(e.Text, e.Library) {

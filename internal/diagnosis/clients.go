@@ -9,6 +9,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/clientlib"
+	"simulate/sim/trace"
 )
 
 // client is what a group's logs show of its library and configuration.
@@ -167,6 +168,8 @@ func listsCooperative(g *incident.Group) (lists bool) {
 
 // secondRound reports whether a rebalance hands over the partitions that a cooperative one revoked.
 func secondRound(r incident.Rebalance) bool {
-	return slices.ContainsFunc([]string{"need to revoke partitions", "after revoking", "redistribute previously owned", "cooperative move"},
-		func(reason string) bool { return strings.Contains(r.ClientReason, reason) })
+	reasons := []string{
+		"need to revoke partitions", "after revoking", "redistribute previously owned", "cooperative move", trace.TaskHandover,
+	}
+	return slices.ContainsFunc(reasons, func(reason string) bool { return strings.Contains(r.ClientReason, reason) })
 }

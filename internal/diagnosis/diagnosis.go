@@ -298,8 +298,12 @@ func (d *diagnoser) mainCause() *incident.Cause {
 	var main *incident.Cause
 	for i := range d.Causes {
 		c := &d.Causes[i]
-		// Each return of a lost member can need a second round, for which most libraries give no reason.
-		if c.Kind == incident.MetadataChanges && c.Possible && c.Rebalances <= 2*d.lostMembers()+len(d.leaves) && len(d.Causes) > 1 {
+		// Each join can need a second round, for which most libraries give no reason.
+		secondRounds := 2*d.lostMembers() + len(d.leaves)
+		if added := d.cause(incident.NewMembers); added != nil {
+			secondRounds += added.Rebalances
+		}
+		if c.Kind == incident.MetadataChanges && c.Possible && c.Rebalances <= secondRounds && len(d.Causes) > 1 {
 			continue
 		}
 		if main == nil || c.Rebalances > main.Rebalances && c.Kind != incident.Startup && c.Kind != incident.Shutdown {

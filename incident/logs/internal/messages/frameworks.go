@@ -5,6 +5,7 @@ import (
 	"regexp"
 
 	"simulate/internal/kafka"
+	"simulate/sim/trace"
 )
 
 // frameworks are the messages that Kafka Streams and Spring for Apache Kafka add to those of the Java consumer.
@@ -14,7 +15,7 @@ func frameworks() []template {
 		says(HeartbeatEvicted, "Detected that the thread is being fenced", streamThread, saying(unknownMemberID), fencedProducer),
 		says(HeartbeatEvicted, " that got migrated to another thread", streamThread, saying(unknownMemberID)),
 		says(HeartbeatEvicted, " lost due to missed rebalance", streamThread, saying(unknownMemberID)),
-		says(RejoinRequested, "Triggering the followup rebalance scheduled for ", streamThread, saying("triggered followup rebalance")),
+		says(RejoinRequested, "Triggering the followup rebalance scheduled for ", streamThread, followUp),
 		says(RejoinRequested, "Active task(s) got corrupted. Triggering a rebalance", streamThread, saying("Active tasks corrupted")),
 		says(ClientError, "One or more source topics were missing during rebalance", streamThread, saying(MissingSourceTopic)),
 		says(ClientError, "unexpected exception during task assignment phase", streamThread, saying(AssignorFailed)),
@@ -47,6 +48,16 @@ func streamThread(m *message, e *Event) bool {
 	e.Client = string(thread) + "-consumer"
 	if match := defaultThreadName.FindSubmatch(thread); match != nil {
 		e.Group = m.names.Text(match[1])
+	}
+	return true
+}
+
+// followUp tells a probing rebalance from a handover of tasks, which Streams schedules for time 0. Later releases print
+// that time as a date.
+func followUp(m *message, e *Event) bool {
+	e.Text = "triggered followup rebalance"
+	if bytes.HasPrefix(m.after, []byte("0 ms")) || bytes.HasPrefix(m.after, []byte("1970-")) || bytes.HasPrefix(m.after, []byte("1969-")) {
+		e.Text = trace.TaskHandover
 	}
 	return true
 }
