@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"simulate/internal/harm"
 	"simulate/internal/impact"
@@ -102,7 +103,7 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 	var subjects []remedy.Subject
 	for _, f := range faults {
 		x := remedy.Subject{Scenario: v.scenario, Group: g, Fault: f}
-		if f.Troubles() || x.SkipsNewRecords() || len(f.Overruns) > 0 {
+		if f.Troubles() || x.SkipsNewRecords() || len(f.Overruns) > 0 || slices.ContainsFunc(faults, f.FlapsInto) {
 			subjects = append(subjects, x)
 		}
 	}

@@ -123,7 +123,7 @@ func (l *ledger) chargeDowntime(end clock.Time, downtime func(from, to clock.Tim
 		}
 		blockers := l.blockers(from, active, current)
 		if current != nil && to.Sub(from) >= time.Second && !l.onlyAbsence(from) {
-			l.prolong(current, append(l.stuckOn(from), blockers...))
+			l.prolong(current, from, to, append(l.stuckOn(from), blockers...))
 		}
 		shares := l.shareOut(downtime(from, to), from, to, active, blockers, current, end)
 		chargeRejectedJoins(shares, active, from)
@@ -210,18 +210,20 @@ func (l *ledger) stuckOn(t clock.Time) []*Occurrence {
 	return nil
 }
 
-// prolong notes that a rebalance waited for some occurrences.
-func (l *ledger) prolong(r *metrics.Rebalance, blockers []*Occurrence) {
+// prolong notes that a rebalance waited for some occurrences between two times.
+func (l *ledger) prolong(r *metrics.Rebalance, from, to clock.Time, blockers []*Occurrence) {
 	for _, o := range blockers {
 		f, who := l.fault(o.root()), o.root().Who
-		members, listed := f.blockers[r.At]
-		if !listed {
-			f.Prolonged = append(f.Prolonged, *r)
+		if f.blockers[r.At] == nil {
+			f.Prolonged, f.blockers[r.At] = append(f.Prolonged, *r), &holdUp{}
 		}
-		if who != "" && !slices.Contains(members, who) {
-			members = append(members, who)
+		h := f.blockers[r.At]
+		if who != "" && !slices.Contains(h.members, who) {
+			h.members = append(h.members, who)
 		}
-		f.blockers[r.At] = members
+		if h.until < to { // several members count once
+			h.length, h.until = h.length+to.Sub(from), to
+		}
 	}
 }
 

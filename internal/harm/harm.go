@@ -112,7 +112,22 @@ type Fault struct {
 
 	score    time.Duration
 	futile   time.Duration
-	blockers map[clock.Time][]string // the processes that each prolonged rebalance waited for, by its start
+	blockers map[clock.Time]*holdUp // by the start of each prolonged rebalance
+}
+
+// holdUp is the part of one fault in a rebalance.
+type holdUp struct {
+	members []string // the processes that the rebalance waited for
+	length  time.Duration
+	until   clock.Time
+}
+
+// HeldUp returns for how long a rebalance waited for the fault.
+func (f *Fault) HeldUp(r *metrics.Rebalance) time.Duration {
+	if h := f.blockers[r.At]; h != nil {
+		return h.length
+	}
+	return 0
 }
 
 // Earliest returns the first occurrence.
@@ -185,8 +200,8 @@ func (all Faults) Of(g *metrics.Group) []*Fault {
 // Blockers returns the faults that a rebalance waited for, each with the members that had it then.
 func (all Faults) Blockers(group string, r *metrics.Rebalance) (list []*answer.Blame) {
 	for _, f := range all[group] {
-		if members, waited := f.blockers[r.At]; waited {
-			list = append(list, &answer.Blame{Fault: f.Kind, Members: members})
+		if h := f.blockers[r.At]; h != nil {
+			list = append(list, &answer.Blame{Fault: f.Kind, Members: h.members})
 		}
 	}
 	return list
@@ -240,7 +255,7 @@ func newLedger(summary *metrics.Group, g *group) *ledger {
 func (l *ledger) fault(o *Occurrence) *Fault {
 	i := slices.IndexFunc(l.faults, func(f *Fault) bool { return f.Kind == o.Kind })
 	if i < 0 {
-		i, l.faults = len(l.faults), append(l.faults, &Fault{Kind: o.Kind, blockers: map[clock.Time][]string{}})
+		i, l.faults = len(l.faults), append(l.faults, &Fault{Kind: o.Kind, blockers: map[clock.Time]*holdUp{}})
 	}
 	if f := l.faults[i]; !l.listed[o] {
 		l.listed[o], f.Occurrences = true, append(f.Occurrences, o)

@@ -69,6 +69,24 @@ func turns(f *Fault) int {
 	return len(slices.CompactFunc(f.InOrder(), func(a, b *Occurrence) bool { return a.Returned == b.Returned })) - 1
 }
 
+// FlapsInto reports whether the fault is an autoscaler that keeps changing direction, and so triggers most of the long
+// rebalances that another fault prolongs. The downtime then counts for that fault, but less scaling avoids it too.
+func (f *Fault) FlapsInto(other *Fault) bool {
+	if f.Kind != answer.Scaling || f == other || f.Worst().By == "" || turns(f) < 2 {
+		return false
+	}
+	long, triggered := 0, 0
+	for _, r := range other.Prolonged {
+		if r.For() < Noticeable {
+			continue
+		}
+		if long++; slices.ContainsFunc(f.Triggered, func(own metrics.Rebalance) bool { return own.At == r.At }) {
+			triggered++
+		}
+	}
+	return 2*triggered > long
+}
+
 // CountsRebalances reports whether an anomaly is about the number of rebalances.
 func CountsRebalances(a metrics.Anomaly) bool {
 	return a.Kind == metrics.Frequent || a.Kind == metrics.Storm || a.Kind == metrics.GenerationLoop

@@ -81,7 +81,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	f.Blame, f.Besides = fault.Blame(), strings.Join(besides, "; ")
 	f.Blame.HealthyEvictions += fault.Bystanders
 	if len(fault.Waits) == 0 {
-		f.Cause = append(f.Cause, blocked(fault))
+		f.Cause = append(f.Cause, g.blocked(fault))
 	}
 	c := g.subject(fault).Case()
 	if away := fault.Worst().Deserted; away >= time.Minute || c.Alone && away >= harm.Noticeable {
@@ -298,27 +298,6 @@ func (g *group) fixesFor(fault *harm.Fault) []answer.FixID {
 		return []answer.FixID{answer.ForceRebalance}
 	}
 	return c.Fixes()
-}
-
-// blocked says how a fault prolonged rebalances that did not become stuck.
-func blocked(fault *harm.Fault) string {
-	long := slices.DeleteFunc(slices.Clone(fault.Prolonged), func(r metrics.Rebalance) bool { return r.For() < harm.Noticeable })
-	if len(long) == 0 {
-		return ""
-	}
-	r := slices.MaxFunc(long, func(a, b metrics.Rebalance) int { return cmp.Compare(a.For(), b.For()) })
-	text := startedBy(&r) + " It waited for an affected member and took " + textfmt.Duration(r.For())
-	if r.Until < fault.Worst().At { // it is not the result of the occurrence that the finding describes
-		text = "Earlier, a rebalance waited for an affected member and took " + textfmt.Duration(r.For())
-	}
-	if len(long) > 1 { // the longest one need not belong to the occurrence that the finding describes
-		text = fmt.Sprintf("%d rebalances waited for affected members. The longest started at %s when %s, and took %s",
-			len(long), at(r.At), phrase.RebalanceWords(&r), textfmt.Duration(r.For()))
-	}
-	if stopped := slices.DeleteFunc(slices.Clone(r.Stopped), func(s metrics.Stop) bool { return s.For < r.For()/2 }); len(stopped) > 0 {
-		text += "; " + metrics.Plural(len(stopped), "consumer") + " stopped meanwhile"
-	}
-	return text + "."
 }
 
 // stillBusy says what kept a process from closing within its grace period.

@@ -27,6 +27,7 @@ const (
 	downtimeTitle = "DOWNTIME"
 	frequentTitle = "FREQUENT REBALANCES"
 	evictedTitle  = "HEALTHY CONSUMER EVICTED"
+	commitsTitle  = "COMMITS FAILING"
 	notRecovered  = " and has not recovered"
 )
 
@@ -241,7 +242,7 @@ func (g *group) commitsFailed(fault *harm.Fault) *answer.Finding {
 		if length := min(o.Until, g.report.At).Sub(o.At); o.Rejects && length >= harm.Noticeable && g.Assigned {
 			brief := "could not commit offsets for " + textfmt.Duration(length)
 			return &answer.Finding{
-				Level: answer.Warn, Title: "COMMITS FAILING", Summary: g.name + " " + brief, Brief: brief,
+				Level: answer.Warn, Title: commitsTitle, Summary: g.name + " " + brief, Brief: brief,
 				Cause: []string{g.happened(o), "A crash or a rebalance meanwhile delivers all records since the last commit again."},
 			}
 		}
@@ -334,7 +335,7 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 	}
 	if o.Downtime < fault.Downtime/3 && !o.Open { // one outage would understate the harm
 		longest := slices.MaxFunc(fault.Outages, func(a, b metrics.Outage) int { return cmp.Compare(a.For(), b.For()) })
-		f.Summary = g.name + " lost " + textfmt.PartitionMinutes(fault.Downtime) + " partition-minutes in outages of up to " + textfmt.Duration(longest.For())
+		f.Summary = g.lostTo(fault) + " in outages of up to " + textfmt.Duration(longest.For())
 	}
 	if cause.During != "" { // the partitions had stopped before the probe restarted their member
 		f.Summary += ", on top of the " + cause.During.Name()
@@ -343,8 +344,7 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 		f.Level = answer.Bad
 	}
 	if fleet := g.subject(fault).Fleet(); fleet != nil && comesAndGoes(fault) && g.idlesOwnTopics(fault, fleet) {
-		f.Summary = g.name + " lost " + textfmt.PartitionMinutes(fault.Downtime) + " partition-minutes while " +
-			textfmt.Short(fleet.Name) + " kept joining and leaving"
+		f.Summary = g.lostTo(fault) + " while " + textfmt.Short(fleet.Name) + " kept joining and leaving"
 	} else if o.Open {
 		f.Brief, f.Summary, f.Unrecovered = "partitions still not consumed at the end", f.Summary+notRecovered, true
 	}
@@ -352,6 +352,15 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, fmt.Sprintf("At the peak, %d partitions were not consumed.", o.Partitions))
 	}
 	return f
+}
+
+// lostTo states the downtime of a fault, and says so if the group had more.
+func (g *group) lostTo(fault *harm.Fault) string {
+	share := textfmt.PartitionMinutes(fault.Downtime)
+	if share != textfmt.PartitionMinutes(g.Downtime) {
+		return g.name + " lost " + share + " partition-minutes to one cause"
+	}
+	return g.name + " lost " + share + " partition-minutes"
 }
 
 // shortOutages reports many short outages that add up to more than a twentieth of the run.
