@@ -141,7 +141,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	}
 	r := chosen.report(x, o, sizeChange)
 	drafts := r.weigh(all, searches, chosen)
-	blocked := r.noteBlocker(g, chosen.story.ranked)
+	blocked := r.noteBlocker(x, chosen.story.ranked)
 	r.Selection = x.Selection
 	if worst := chosen.story.ranked; len(worst) > 0 && worst[0][0].Symptom <= incident.SymptomRemoved && x.idleFrom() != logs.NoTime {
 		r.Deserted = !slices.ContainsFunc(worst[0], func(f incident.Fault) bool { return f.Until != logs.NoTime && f.Until < x.idleFrom() })
@@ -241,7 +241,8 @@ func (d *draft) settingsUnlike(other *draft) []string {
 
 // noteBlocker lowers the verdict if the logs show a problem that the scenario lacks. It reports whether that problem
 // explains the incident, so that no change to the consumers is worth testing.
-func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault) bool {
+func (r *Reproduction) noteBlocker(x *selected, ranked [][]incident.Fault) bool {
+	g := x.group
 	f := diagnosis.Blocker(g)
 	if f == nil {
 		return false
@@ -250,6 +251,15 @@ func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault)
 	ofWorkers := slices.ContainsFunc(r.Settings, func(s Inferred) bool { return s.Key == "client" && s.Value == "connect" })
 	simulated := f.Verdict == finding.Unreachable || f.Verdict == finding.Fenced || delaysTasks && ofWorkers ||
 		f.Verdict == finding.BrokerError && g.ByReason[trace.AppendFailed] > 0
+	lostToBrokers := len(ranked) > 0 && f.Verdict == finding.BrokerError && diagnosis.LostInTurn(g, &ranked[0][0])
+	waitsForWrites := lostToBrokers || len(ranked) > 0 && ranked[0][0].Detail == incident.DetailWrites
+	explains := simulated || f.Fatal || waitsForWrites || delaysTasks // of a fatal error, the scenario has only the exits
+	ofOtherIncident := x.Incident > 1 && !slices.ContainsFunc(x.incident.Findings, func(own finding.Finding) bool {
+		return own.Verdict == f.Verdict
+	})
+	if ofOtherIncident && !explains {
+		return false
+	}
 	r.Blocker = &Blocker{Summary: f.Summary, Cause: f.Cause, Fix: f.Fixes[0].Change + ".", Simulated: simulated}
 	if delaysTasks && !ofWorkers {
 		r.Blocker.Fix += " To simulate the workers, add --client connect."
@@ -263,9 +273,7 @@ func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault)
 	case r.Verdict != NotReproduced:
 		r.Verdict = PartlyReproduced
 	}
-	lostToBrokers := len(ranked) > 0 && f.Verdict == finding.BrokerError && diagnosis.LostInTurn(g, &ranked[0][0])
-	waitsForWrites := lostToBrokers || len(ranked) > 0 && ranked[0][0].Detail == incident.DetailWrites
-	return simulated || f.Fatal || waitsForWrites || delaysTasks // of a fatal error, the scenario has only the exits
+	return explains
 }
 
 // extend lets the scenario run past the log, so that longer timeouts expire within it. If that adds rebalances which

@@ -260,7 +260,7 @@ func (p *page) selection() {
 		text += "Only its beginning is rebuilt. "
 	}
 	if from, _, _ := strings.Cut(p.r.From, "."); (text != "" || s.Partial) && from != "unknown" {
-		text += "The scenario starts at " + from + "."
+		text += "The scenario covers the log from " + from + "."
 	}
 	p.Labelled("Scope", strings.TrimSpace(text))
 }
@@ -370,6 +370,8 @@ func (p *page) match() {
 		if len(r.Current) == 1 && len(r.Fixes) > 0 && len(p.a.Candidates) > 1 && p.extras < 2 { // the candidates' list has no room
 			text += " The runs of the other candidates differ from the log."
 		}
+	case len(r.Fixes) > 0 && r.Blocker != nil && !r.Blocker.Simulated:
+		text += " The run lacks the first cause, so treat the fixes as estimates."
 	case len(r.Fixes) > 0:
 		text += " The run differs from the log, so treat the fixes as estimates."
 	}
