@@ -225,14 +225,16 @@ func restartSentence(c *causes, out *Group) string {
 		parts = append(parts, fmt.Sprintf("%s waited %s to join and became the leader. A former member probably did not leave the group "+
 			"(no LeaveGroup), so the coordinator waited for its session to expire", subject(c.wait.who), rounded.Duration(c.wait.took)))
 	}
-	if c.returned > 0 {
-		stopped := out.LeaveCount
-		for _, l := range out.Leaves {
-			if l.PollTimeout { // another cause counts it
-				stopped--
-			}
+	stopped := out.LeaveCount
+	for _, l := range out.Leaves {
+		if l.PollTimeout { // another cause counts it
+			stopped--
 		}
+	}
+	if c.returned > 0 {
 		parts = append(parts, fmt.Sprintf("%s left, and %d joined with the same client ID within a minute", metrics.Plural(stopped, "member"), c.returned))
+	} else if c.replaced > 0 && stopped > 0 { // this cause has their rebalances too
+		parts = append(parts, metrics.Plural(stopped, "other member")+" did send LeaveGroup")
 	}
 	if c.staticReplaced > 0 {
 		parts = append(parts, "a static member rejoined with a new member ID"+repeated(c.staticReplaced))

@@ -217,7 +217,7 @@ type Option struct {
 	OtherFault bool // it does not act on the verdict's fault
 	HiddenHarm bool // it is harmful although its figures are no worse, so the report has to say why
 	Tempting   bool // it leaves much less downtime than the advice, so the report has to name it, or say why it is not advised
-	Rival      bool // it helps with another fault, and gains more than the advice, so the report has to show it
+	Rival      bool // it gains more against another fault than the advice does, so the report has to show it
 
 	Needs []string // the changes to the brokers, which the report has to state beside any gain
 }

@@ -281,6 +281,8 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 			f.Summary = "with the change below, " + f.Summary
 		}
 		f = answer.Finding{Level: answer.Warn, Title: fixCause, Summary: first, Gain: textfmt.Capital(f.Summary) + "."}
+	} else if isOptional(t, a) {
+		f.Summary += "; keeping the current settings is fine too"
 	}
 	if len(a.Chosen.FailsFloor) > 0 && len(a.Current.FailsFloor) > 0 {
 		f.Level, f.Summary = answer.Warn, f.Summary+"; the safety floor still fails"
@@ -291,6 +293,12 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Summary += "; fatal consumer errors remain"
 	}
 	return f
+}
+
+// isOptional reports whether a change only saves a few seconds in a group that has no problem.
+func isOptional(t *tuning.Tune, a *safety.Assessment) bool {
+	safe := a.Cause == nil && len(a.Current.FailsFloor) == 0 && (t.Margin == nil || !t.Margin.FatalErrors)
+	return a.IsMinor() && safe && len(t.Limits) == 0 && t.Load < 1
 }
 
 // gain summarises what a recommendation changes, including what it makes worse.

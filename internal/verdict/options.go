@@ -115,7 +115,9 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		beatsTry := try >= 0 && beats(&o, &advice.Options[try])
 		onlyHelp := try < 0 && 3*o.Downtime < 2*advised && !slices.ContainsFunc(all, func(o answer.Option) bool { return o.Rival })
 		endsLoss := advice.Current.Skipped > 0 && o.Skipped+o.Unread == 0 && (try < 0 || advice.Options[try].Skipped > 0)
-		if forOther && o.Effect == answer.Helps && !o.Removal && (beatsTry || onlyHelp || endsLoss) {
+		cheapTradeOff := o.Effect == answer.TradeOff && 4*o.Downtime < 5*advice.Current.Downtime
+		endsEvictions := try < 0 && cheapTradeOff && 2*o.HealthyEvictions < advice.Current.HealthyEvictions
+		if forOther && !o.Removal && (o.Effect == answer.Helps && (beatsTry || onlyHelp || endsLoss) || endsEvictions) {
 			all[i].Rival, all[i].OtherFault = true, true
 		}
 		if o.Effect.Gains() {
@@ -167,7 +169,8 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 		for _, i := range helpful {
 			o := &a.Options[i]
 			avoidableLoss := o.Skipped > 0 && a.Options[top].Skipped == 0
-			if o.ID == fix.ID && o.HealthyEvictions <= tolerated && !avoidableLoss && 2*gain(i) >= gain(top) && !leavesMuch(o) {
+			applies := o.ID == fix.ID || fix.ID == answer.StableInstance && o.ID == answer.PersistState // both take a StatefulSet
+			if applies && o.HealthyEvictions <= tolerated && !avoidableLoss && 2*gain(i) >= gain(top) && !leavesMuch(o) {
 				ranked = append(ranked, i)
 			}
 		}

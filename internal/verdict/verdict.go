@@ -268,7 +268,7 @@ func otherFaults(findings []answer.Finding) string {
 		}
 		fault, name := f.Blame.Name(), phrase.BlameWords(f.Blame)
 		switch lead, evictions := findings[0].Blame, f.Blame.HealthyEvictions; {
-		case f.Title == answer.SkippedTitle: // no other figure shows that loss
+		case f.Title == answer.SkippedTitle, f.Title == commitsTitle: // no other figure shows that harm
 			name += " (" + f.Brief + ")"
 		case lead == nil:
 		case lead.Downtime+lead.Futile > 0 && 2*f.Blame.Downtime > lead.Downtime:
@@ -292,7 +292,7 @@ func otherFix(findings []answer.Finding) string {
 		if f.Blame == nil || f.Blame.Fault == answer.Unknown || f.Blame.Guessed || f.Level == answer.Good || len(f.Fixes) == 0 {
 			continue
 		}
-		if matters(f.Blame, lead.Blame) && !lead.Advises(f.Fixes[0].ID) {
+		if (f.Title == commitsTitle || matters(f.Blame, lead.Blame)) && !lead.Advises(f.Fixes[0].ID) {
 			return answer.ForFault(f.Blame, f.Fixes[0])
 		}
 	}
