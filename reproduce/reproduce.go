@@ -261,8 +261,13 @@ func (r *Reproduction) noteBlocker(x *selected, ranked [][]incident.Fault) bool 
 		return false
 	}
 	r.Blocker = &Blocker{Summary: f.Summary, Cause: f.Cause, Fix: f.Fixes[0].Change + ".", Simulated: simulated}
+	if delaysTasks && f.Name == incident.SessionTimeouts.String() {
+		r.Blocker.Fix += " If it was a pause or network loss, a longer session.timeout.ms avoids the eviction."
+	}
 	if delaysTasks && !ofWorkers {
 		r.Blocker.Fix += " To simulate the workers, add --client connect."
+	} else if simulated && !delaysTasks {
+		r.Blocker.Fix += " No consumer timeout prevents this fault."
 	}
 	switch {
 	case r.Blocker.Simulated:

@@ -239,6 +239,7 @@ type Incident struct {
 	Withheld   string // why the best fix is not advised, although it gains in the runs
 	Repair     string // what removes the fault, if only one fits the logs; a clause
 	Besides    string // a cause that goes on after the blocker is fixed, with its repair; sentences
+	Departs    string // where the scenario or the table departs from the log, although the counts match; a sentence
 	Candidates []Candidate
 	Columns    []string // the short name of each tested hypothesis
 	Rows       []TestedFix

@@ -47,7 +47,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Besides = first + ". That may have another cause: simulate analyze lists the candidates."
 	}
 	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
-	a.LacksLines = hasDetail(r, faultdetail.Filtered)
+	a.LacksLines, a.Departs = hasDetail(r, faultdetail.Filtered), departs(r, &a)
 	a.LesserColumns, a.OffersGoal = a.Repair != "" && len(r.Current) > 1, r.Goal != nil && a.Untested == ""
 	a.NamesHypotheses = (a.Untested == "" || a.Candidates != nil) && !a.OnlyBlocker
 	if len(r.Current) > 1 && len(r.Fixes) > 0 && a.Try < 0 && a.Candidates != nil && !a.BesideCause {
@@ -56,10 +56,11 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	return a
 }
 
-// mayBeUnrelated reports whether a cause consists of expired sessions that a blocker need not explain.
+// mayBeUnrelated reports whether a cause consists of expired sessions or leaves that a blocker need not explain.
 func mayBeUnrelated(c reproduce.Cause) bool {
 	outlastsSession := len(c.Faults) > 1 && c.Faults[0] == incident.FaultDeployment && slices.Contains(c.Faults, incident.FaultRestart)
-	return outlastsSession || c.Detail == incident.NoDetail && slices.Index(c.Faults, incident.FaultPause) == 0
+	unexplainedLeave := slices.Contains(c.Faults, incident.FaultDeployment) && mayBeSlow(c) && c.Count == 1
+	return outlastsSession || c.Detail == incident.NoDetail && (unexplainedLeave || slices.Index(c.Faults, incident.FaultPause) == 0)
 }
 
 func decide(r *reproduce.Reproduction) answer.Incident {

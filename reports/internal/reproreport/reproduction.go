@@ -183,14 +183,12 @@ func (p *page) sentences(text string) string {
 }
 
 func (p *page) blocker(b *reproduce.Blocker) {
-	cause, fix := p.sentences(b.Cause), b.Fix
-	if b.Simulated {
-		fix += " No consumer timeout prevents this fault."
-	} else {
+	cause := p.sentences(b.Cause)
+	if !b.Simulated {
 		cause += " The scenario does not simulate this fault itself."
 	}
 	p.Labelled("Cause", cause)
-	p.Labelled("Fix", fix)
+	p.Labelled("Fix", b.Fix)
 	if p.a.Besides != "" {
 		p.Labelled("Also", p.a.Besides)
 	}
@@ -374,6 +372,9 @@ func (p *page) match() {
 		text += " The run lacks the first cause, so treat the fixes as estimates."
 	case len(r.Fixes) > 0:
 		text += " The run differs from the log, so treat the fixes as estimates."
+	}
+	if p.a.Departs != "" {
+		text += " " + p.a.Departs
 	}
 	if r.EpochsOnly && p.All {
 		text += " Time in Reconciling is not compared: the coordinator logs it only at DEBUG level."

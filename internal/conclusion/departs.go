@@ -1,0 +1,29 @@
+package conclusion
+
+import (
+	"fmt"
+
+	"simulate/incident"
+	"simulate/internal/answer"
+	"simulate/reproduce"
+)
+
+// departs says where a scenario that matches the log, or its table, would contradict that match. It returns "" otherwise.
+func departs(r *reproduce.Reproduction, a *answer.Incident) string {
+	if r.Verdict != reproduce.Reproduced || len(r.Hypotheses) == 0 {
+		return ""
+	}
+	fault := r.Hypotheses[0].Fault
+	if a.OnlyBlocker && (fault == incident.FaultRestart || fault == incident.FaultCrash) {
+		return "Assumed crashes stand in for the evictions, so simulate run may blame those."
+	}
+	if len(r.Current) == 0 || len(r.Fixes) == 0 {
+		return ""
+	}
+	const fewestMissing = 5 // the table leaves out the startup and scripted second rounds
+	mean, simulated := r.Current[0].Rebalances, float64(r.Rebalances.Simulated)
+	if simulated-mean >= fewestMissing && 4*mean < 3*simulated {
+		return fmt.Sprintf("The table's runs vary the timing, and average %.0f.", mean)
+	}
+	return ""
+}
