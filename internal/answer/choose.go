@@ -217,7 +217,7 @@ func (c Case) faultCandidates() []FixID {
 	case Deployment, Scaling:
 		return append(ids, ImmediateStop, FewerRecords, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Pause, Network, Coordinator:
-		return append(ids, RaiseSession, RaisePoll, LowerSession, LowerRequest)
+		return append(ids, RaiseSession, RaisePoll, LowerSession, LowerRequest, LowerTasksDelay)
 	case Stall, SlowBatch, SlowCallback, ListenerError:
 		if c.Fault == Stall && c.Blocking && !c.FixedBatches { // its backlog fills the batches for which the group then waits
 			ids = append(ids, FewerRecords)
