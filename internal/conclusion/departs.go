@@ -17,7 +17,8 @@ func departs(r *reproduce.Reproduction, a *answer.Incident) string {
 	if a.OnlyBlocker && (fault == incident.FaultRestart || fault == incident.FaultCrash) {
 		return "Assumed crashes stand in for the evictions, so simulate run may blame those."
 	}
-	if len(r.Current) == 0 || len(r.Fixes) == 0 {
+	countsEpochs := r.Protocol == reproduce.Consumer || r.Protocol == reproduce.Mixed // the table counts rebalances
+	if len(r.Current) == 0 || len(r.Fixes) == 0 || countsEpochs {
 		return ""
 	}
 	const fewestMissing = 5 // the table leaves out the startup and scripted second rounds

@@ -44,9 +44,6 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		notes = append(notes, "Records still wait for the failing listener, so "+lag+".")
 	case r.Effect == answer.Helps && r.Shown != nil && b.keepsDowntime(before[:1], after[:1]) && savesDowntime:
 		notes = append(notes, "Its downtime falls only with other seeds and timing.")
-	case r.Effect == answer.Helps && !savesDowntime && is.Stuck < was.Stuck && is.HealthyEvictions >= was.HealthyEvictions &&
-		r.Shown != nil && b.keepsDowntime(before[:1], after[:1]) && was.Failures == 0:
-		notes = append(notes, "It shortens the wait in the rebalance, but saves no downtime.")
 	case r.Effect.Gains() && !savesDowntime && impact.Trend(before, after, impact.Probed) < 0 && was.HealthyEvictions == 0:
 		note := "It avoids the restarts by the probe."
 		if impact.LagTrend(impact.Between(before, after), b.Group.Partitions) < 0 {
@@ -59,6 +56,8 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 			note = "The size of the gain varies with the timing."
 		}
 		notes = append(notes, note)
+	case r.Effect == answer.Helps && r.Shown != nil && onlyEndsWait(was, is):
+		notes = append(notes, "It shortens the wait in the rebalance, but saves no downtime.")
 	}
 	if r.Effect.Gains() && r.Shown != nil {
 		if usual := understated(r.Impact, r.Jittered); 20*usual > before[0].Downtime {
@@ -114,6 +113,11 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 func evictsByChance(was, is impact.Impact) bool {
 	others := impact.WithoutInterruptions([]impact.Impact{was, is})
 	return is.HealthyEvictions > was.HealthyEvictions && others[1].HealthyEvictions <= others[0].HealthyEvictions
+}
+
+// onlyEndsWait reports whether a run is stuck less often than its pair, but has no less downtime and no fewer evictions.
+func onlyEndsWait(was, is impact.Impact) bool {
+	return is.Stuck < was.Stuck && is.Downtime >= was.Downtime && is.HealthyEvictions >= was.HealthyEvictions && was.Failures == 0
 }
 
 func halvesDowntime(before, after []impact.Impact) bool {
