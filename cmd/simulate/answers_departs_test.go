@@ -68,3 +68,28 @@ func TestAnOptionThatOnlyShortensAWaitSaysSo(t *testing.T) {
 
 	wantAll(t, screenOf(t, "run", "app.toml"), "request.timeout.ms=20s", "shortens the wait in the rebalance, but saves no downtime")
 }
+
+func TestEpochBumpsAndRestartsByAProbeGetNoNoteAboutOtherFigures(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("librdkafka", 6, "8s", false) + `
+per-record = "10ms"
+pod = { kind = "deployment", liveness = { initial-delay = "20s", poll-within = "30s" } }
+config.group.protocol = "consumer"`
+	saveLog(t, underLoad(30), fleet, eventAt("5m", "stall", `who = "app-2"`, `for = "2m"`, `every = "4m"`, "times = 3"))
+
+	wantNone(t, screenOf(t, "run", "app.toml", "--verbose"), "but saves no downtime")
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "Epoch bumps: ")
+	wantNone(t, screen, "The table's runs vary")
+}
+
+func TestReproducePrefersAStatefulSetForStaticMembersWithState(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("streams", 4, "20s", true) + "\nconfig = { \"session.timeout.ms\" = 180000, restore-time = \"40s\" }"
+	saveLog(t, underLoad(40), fleet, rolloutOf("deployment"))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "With state, prefer the StatefulSet")
+	screen := screenOf(t, "reproduce", "server.log", "--client", "streams", "--set", "restore-time=40s", "-o", "state.toml")
+	wantAll(t, screen, "Fix Use a StatefulSet", "still restore their state")
+	wantNone(t, screen, "Try A")
+}

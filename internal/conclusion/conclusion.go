@@ -155,6 +155,9 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		}
 	case helps && refusedInLoop && r.Fixes[0].ID == string(answer.Dynamic):
 		a.Withheld = "Dynamic membership avoids UNRELEASED_INSTANCE_ID, but the crashes go on."
+	case helps && dropsRenamedIDs(r, 0) && restoresState(r):
+		a.Withheld = "Dynamic members still restore their state in every deployment. A StatefulSet with volumes avoids that, " +
+			"but no run here tests it."
 	case helps && guessesReaction:
 		a.Withheld = "Libraries react differently to a lost coordinator, and this run differs from the log. Give yours with --client."
 	case helps && guessesCallback:
@@ -257,6 +260,9 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		all = append(all, "If the application closes its consumer already, time its revoke callback and its last batch against the "+
 			"grace period, and check that no sidecar stops first.")
 	}
+	if try >= 0 && dropsRenamedIDs(r, try) {
+		all = append(all, "The table assumes no local state. With state, prefer the StatefulSet.")
+	}
 	if omitsHealthyEviction(r) {
 		all = append(all, "The table takes the other eviction for an exit too. That consumer may have been paused or unreachable.")
 	}
@@ -285,6 +291,11 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")
 	}
 	return strings.Join(all, " ")
+}
+
+// dropsRenamedIDs reports whether a fix is dynamic membership, for instance IDs that a StatefulSet could keep instead.
+func dropsRenamedIDs(r *reproduce.Reproduction, fix int) bool {
+	return r.Fixes[fix].ID == string(answer.Dynamic) && firstDetail(r) == incident.DetailRenamed
 }
 
 // testsOnlyLateRejoins reports whether all of several tested faults only delay a member, without evicting it.
