@@ -39,7 +39,8 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	}
 	for i, option := range a.Options {
 		leads := g.Next < 0 && len(o.Table.Rows) == 0 // the first row has to say why it is not advised
-		needsNote := g.Options[i].OtherFault || option.Effect == answer.Undecided && !leads && !g.Options[i].Tempting
+		inDoubt := option.Effect == answer.Undecided || option.Effect == answer.NoMargin
+		needsNote := g.Options[i].OtherFault || inDoubt && !leads && !g.Options[i].Tempting
 		switch name := textfmt.Clean(option.Name); {
 		case option.Removal && !option.Effect.Gains():
 		case option.Removal:
