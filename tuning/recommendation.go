@@ -148,7 +148,7 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = slices.Insert(r.Warnings, 0, answer.IdleRetries+".")
 	}
 	const longestRestart = 10 * time.Minute
-	if lost := r.Production.Chosen.Lost; s.planned && lost > longestRestart {
+	if lost := r.Production.Chosen.Lost; s.planned && r.Production.Chosen.Static && lost > longestRestart {
 		r.Warnings = append(r.Warnings, "A static member that does not return, as after a lost node, stops its partitions for "+
 			metrics.Brief(lost)+". Shorten the session timeout, unless moving them takes longer.")
 	}

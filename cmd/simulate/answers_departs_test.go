@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"simulate/internal/drawn"
 	"simulate/internal/testenv"
@@ -92,4 +93,30 @@ func TestReproducePrefersAStatefulSetForStaticMembersWithState(t *testing.T) {
 	screen := screenOf(t, "reproduce", "server.log", "--client", "streams", "--set", "restore-time=40s", "-o", "state.toml")
 	wantAll(t, screen, "Fix Use a StatefulSet", "still restore their state")
 	wantNone(t, screen, "Try A")
+}
+
+func TestTuneShowsTheRestoreAfterALostStreamsInstance(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	outage := func(row, fleet, event string) time.Duration {
+		t.Helper()
+		saveApp(t, underLoad(120), fleet, event)
+		screen := screenOf(t, "tune", "app.toml", "--verbose")
+		wantNone(t, screen, "A static member that does not return")
+		_, figures, _ := strings.Cut(screen, row+" ")
+		current, _, _ := strings.Cut(figures, " ")
+		d, err := time.ParseDuration(current)
+		if err != nil {
+			t.Fatalf("no %q in %s", row, screen)
+		}
+		return d
+	}
+	for _, restore := range []string{"2m", "20m"} {
+		fleet := fleetOf("streams", 3, "0s", false) + fmt.Sprintf("\nconfig = { restore-time = %q, \"session.timeout.ms\" = 10000 }", restore)
+
+		assumed := outage("Outage in a crash, no restart", fleet, eventAt("8m", "pause", `who = "app-2"`, `for = "25s"`))
+		if scripted := outage("Outage in a crash", fleet, eventAt("8m", "kill", `who = "app-2"`)); (assumed - scripted).Abs() > 15*time.Second {
+			t.Errorf("with a restore of %s, the outage is %v, but %v after a scripted kill", restore, assumed, scripted)
+		}
+	}
 }

@@ -128,7 +128,8 @@ func mayShortenSession(a *safety.Assessment) bool {
 
 // returnsAtOnce reports whether crashed static members are back before even a short session would expire.
 func returnsAtOnce(a *safety.Assessment) bool {
-	return a.Current.Lost > 0 && a.Current.Crash < answer.ShortestSession && a.Cause.Blame.Fault == answer.Crash && !a.HasUntestedLongSession()
+	restartsInTime := a.Current.Static && a.Current.Lost > 0 && a.Current.Crash < answer.ShortestSession
+	return restartsInTime && a.Cause.Blame.Fault == answer.Crash && !a.HasUntestedLongSession()
 }
 
 // aboutTimeouts says what timeouts can do for a cause that needs another fix.
