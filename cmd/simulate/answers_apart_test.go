@@ -6,7 +6,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
+	"simulate/internal/drawn"
 	"simulate/internal/testenv"
 )
 
@@ -86,4 +88,46 @@ func TestTuneCallsASmallGainOptional(t *testing.T) {
 	saveApp(t, underLoad(25), fleet, rolloutOf("deployment"))
 
 	wantAll(t, screenOf(t, "tune", "app.toml"), "RECOMMENDED", "keeping the current settings is fine too")
+}
+
+// A static librdkafka member fences itself during slow writes, and the kubelet restarts it.
+func TestAFaultKeepsItsLengthIfAConsumerFailsAndRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 109))
+	for range testenv.Scale(2, 12) {
+		seconds := 120 + draw.IntN(200)
+		saveApp(t, "duration = \"25m\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 20, rate = \"500/s\" }]",
+			fleetOf("librdkafka", 5, "70s", true)+"\nper-record = \"3ms\"\npod.kind = \"statefulset\"",
+			eventAt("8m", "slow-append", `append = "8s"`, fmt.Sprintf(`for = "%ds"`, seconds)))
+
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "CONSUMER FAILED", fmt.Sprintf("for %dm%02ds from 8m00s", seconds/60, seconds%60))
+	}
+}
+
+func TestAStatedDropOrPauseHasItsScriptedLength(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stated, checked := regexp.MustCompile(`(?:could not reach the coordinator|was paused|offsets were slow) for (\w+) from`), 0
+	for i := range testenv.Scale[uint64](30, 400) {
+		text := drawn.Plant(135000299 + i).Text() // the first one has a consumer that fails after its drop
+		save(t, "app.toml", text)
+
+		for _, m := range stated.FindAllStringSubmatch(screenOf(t, "run", "app.toml", "--no-verify"), -1) {
+			length, err := time.ParseDuration(m[1])
+			if checked++; err != nil || !strings.Contains(text, fmt.Sprintf(`for = "%.0fs"`, length.Seconds())) {
+				t.Errorf("%q, but the scenario is\n%s", m[0], text)
+			}
+		}
+	}
+	if checked == 0 {
+		t.Error("no report states such a fault")
+	}
+}
+
+func TestExplainAdvisesNoStandbysForARolloutThatReplacesThem(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(50), fleetOf("streams", 4, "20s", false)+"\nconfig.restore-time = \"40s\"", rolloutOf("deployment"))
+
+	screen := screenOf(t, "explain", "app.toml")
+	wantAll(t, screen, "Fix Keep the state directory on a persistent volume")
+	wantNone(t, screen, "Set num.standby.replicas")
 }

@@ -44,6 +44,7 @@ type Occurrence struct {
 	Deserted  time.Duration // for how long no process of the group ran after this exit
 	Downtime  time.Duration
 
+	ownEnd    clock.Time  // of a fault that made a process fail, if Until is the later restart of that process; otherwise 0
 	backlogOf *Occurrence // of a long batch: the fault that let its records pile up
 	rejoined  clock.Time  // of a restart or a start: when the new process first tried to join; 0 if it has not
 	afterCalm bool        // no long batch preceded it
@@ -59,6 +60,23 @@ func (o *Occurrence) For() time.Duration {
 		return 0
 	}
 	return o.Until.Sub(o.At)
+}
+
+// Itself returns the occurrence without the time that a process which it made fail took to restart.
+func (o *Occurrence) Itself() *Occurrence {
+	own := *o
+	own.Until = cmp.Or(o.ownEnd, o.Until)
+	return &own
+}
+
+// restarted notes the return of a process whose exit the occurrence is, or caused.
+func (o *Occurrence) restarted(at clock.Time) {
+	o.Returned = true
+	if o.Kind.Exits() || o.For() == 0 {
+		o.Until = at
+	} else if at > o.Until {
+		o.ownEnd, o.Until = cmp.Or(o.ownEnd, o.Until), at
+	}
 }
 
 // ProbedInBatch reports whether a liveness probe restarted the process during a long batch.

@@ -102,7 +102,8 @@ func (f *Fold) started(e *trace.Event, p *process) {
 	reusesName := p.exit != nil && event != nil && event.Verb == string(scenario.Rollout) && p.exit.At < event.At
 	switch {
 	case p.exit != nil && !reusesName && (event == nil || event.Kind != answer.Scaling || event.Verb == string(scenario.Start)):
-		p.why, p.exit.Returned, p.exit.Until = p.exit, true, e.At
+		p.why = p.exit
+		p.exit.restarted(e.At)
 	case e.Cause != 0 && event != nil && g.formed > 0:
 		p.why = &Occurrence{Kind: event.Kind, Who: p.name, At: e.At, Until: e.At, Verb: event.Verb, By: event.By, Returned: true}
 	case g.initial[fleet]:

@@ -111,7 +111,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	f.Fixes = append(undo, f.Fixes...)
 	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || c.Cause != "" || len(fault.Removals) > 0 && c.Renamed
-	if slices.Contains(own, answer.Standbys) && (removable || f.Advises(answer.RemoveMember)) {
+	speedsRestore := slices.Contains(own, answer.Standbys) || slices.Contains(own, answer.PersistState)
+	if speedsRestore && (removable || f.Advises(answer.RemoveMember)) {
 		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // a faster restore only softens a fault that can be removed
 	} else {
 		f.Fixes = append(g.fixes(fault, own...), f.Fixes...)
@@ -337,6 +338,7 @@ func recurrence(fault *harm.Fault) string {
 
 // happened describes an occurrence in a sentence. It returns "" if the trace does not say what happened.
 func (g *group) happened(o *harm.Occurrence) string {
+	o = o.Itself()
 	who, span, event := phrase.NameOf(o.Who, ""), " from "+at(o.At), textfmt.Clean(o.Verb)
 	if o.Probed {
 		span += " until its liveness probe ended the process at " + at(o.CutShort)

@@ -72,7 +72,9 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 		case restore > 0 && restored && g.Members > 0 && g.Unassigned > o.Downtime/2 && (settled > o.Since || !c.Streams.PersistentState):
 			fixes = []answer.FixID{answer.PersistState, answer.Standbys}
 			gone := (fault.Kind == answer.Crash || fault.Kind == answer.Scaling) && !fault.Worst().Returned
-			if gone || c.Streams.PersistentState {
+			if fault.Kind == answer.Deployment && g.report.Input.IsDeployment(f) { // the rollout replaces the standbys too
+				fixes = fixes[:1]
+			} else if gone || c.Streams.PersistentState {
 				fixes = fixes[1:]
 			} else if fault.Kind == answer.Crash && fault.Worst().Away() > c.SessionTimeout { // other instances take the tasks first
 				slices.Reverse(fixes)

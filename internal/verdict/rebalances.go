@@ -239,7 +239,7 @@ func (g *group) coordinatorMoved(fault *harm.Fault) *answer.Finding {
 // commitsFailed reports a time in which the coordinator could store no offsets. Consumers work on, so it adds no downtime.
 func (g *group) commitsFailed(fault *harm.Fault) *answer.Finding {
 	for _, o := range fault.Occurrences {
-		if length := min(o.Until, g.report.At).Sub(o.At); o.Rejects && length >= harm.Noticeable && g.Assigned {
+		if length := min(o.Itself().Until, g.report.At).Sub(o.At); o.Rejects && length >= harm.Noticeable && g.Assigned {
 			brief := "could not commit offsets for " + textfmt.Duration(length)
 			return &answer.Finding{
 				Level: answer.Warn, Title: commitsTitle, Summary: g.name + " " + brief, Brief: brief,
