@@ -84,7 +84,7 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 	case answer.ImmediateStop:
 		return when(OutlastsShutdown(z.Subject.Scenario, z.fleet), setting("immediate-stop", "true"))
 	case answer.Standbys:
-		return when(c.Streams.RestoreTime >= quick && c.Streams.StandbyReplicas == 0, setting("num.standby.replicas", "1"))
+		return when(ColdRestore(z.fleet) >= quick, setting("num.standby.replicas", "1"))
 	case answer.PersistState:
 		restarts := z.Returned || z.Fault == answer.Deployment
 		p := Proposal{Title: "persistent state", Cost: "The first start with a new volume still restores the state.", changes: persistState}
@@ -140,4 +140,12 @@ func HoldsRebalance(f *scenario.Fleet) bool {
 // disks, which downtime does not measure.
 func HasState(f *scenario.Fleet) bool {
 	return f.Plan.Config.Streams.RestoreTime > 0 || f.Plan.Config.Streams.StandbyReplicas > 0
+}
+
+// ColdRestore returns how long a Streams task takes to restore on another instance, or 0 if a standby has its state.
+func ColdRestore(f *scenario.Fleet) time.Duration {
+	if f.Plan.Config.Streams.StandbyReplicas > 0 {
+		return 0
+	}
+	return f.Plan.Config.Streams.RestoreTime
 }

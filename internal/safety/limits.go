@@ -144,8 +144,9 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	l.Crash = r.crashOutage(ctx, s, group)
 	slowest := longestSession(fleets)
 	keepsPlace := slowest.Static && l.Crash < slowest.Plan.Config.SessionTimeout-2*slowest.Plan.Config.HeartbeatInterval
-	keepsState := l.Crash < coldRestore(slowest)
-	if l.Static = slowest.Static; (keepsPlace || keepsState) && hasPeers(fleets) {
+	keepsState := l.Crash < remedy.ColdRestore(slowest)
+	l.Static = slowest.Static
+	if (keepsPlace || keepsState) && hasPeers(fleets) {
 		l.Lost = r.Lost(ctx, s, group)
 	}
 	l.Deployment = r.outage(ctx, ownOr(s, group, isDeployment, standardDeployment(s, group)))
@@ -203,7 +204,7 @@ func longestSession(fleets []*scenario.Fleet) *scenario.Fleet {
 func (r *Runner) Lost(ctx context.Context, s *scenario.Scenario, group string) time.Duration {
 	f := longestSession(remedy.Fleets(s, group))
 	if session := f.Plan.Config.SessionTimeout; session > kafka.NewMemberTimeout {
-		return session + coldRestore(f) // no other member takes over within the run
+		return session + remedy.ColdRestore(f) // no other member takes over within the run
 	}
 	// The run may pick a process that has no partitions.
 	kill := scenario.Event{Do: scenario.Kill, Who: members(s, group, scenario.ByAny)}
@@ -211,19 +212,11 @@ func (r *Runner) Lost(ctx context.Context, s *scenario.Scenario, group string) t
 	// The tasks of a thread share the restore rate, so the run has to outlast all that one survivor takes over.
 	const longestRestore = 24 * time.Hour
 	takenOver := 1 + Partitions(s, group)/max(1, f.Count*(f.Count-1))
-	lost.Scenario.Duration += min(coldRestore(f)*time.Duration(takenOver), longestRestore)
+	lost.Scenario.Duration += min(remedy.ColdRestore(f)*time.Duration(takenOver), longestRestore)
 	for i := range lost.Scenario.Fleets {
 		lost.Scenario.Fleets[i].Pod = nil // the kubelet would restart it
 	}
 	return max(r.outage(ctx, lost), f.Plan.Config.SessionTimeout-f.Plan.Config.HeartbeatInterval)
-}
-
-// coldRestore returns how long a Streams task takes to restore on another instance, or 0 if a standby has its state.
-func coldRestore(f *scenario.Fleet) time.Duration {
-	if f.Plan.Config.Streams.StandbyReplicas > 0 {
-		return 0
-	}
-	return f.Plan.Config.Streams.RestoreTime
 }
 
 // probeLimit returns the lowest limit of the fleets' liveness probes, or 0 if none is below Kafka's limit.
