@@ -265,8 +265,8 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			if f.Symptom == SymptomLateJoin {
 				end = max(f.At, f.Until)
 			}
-			near := elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.At) < kafka.DefaultSession // a slow write fails late
-			timerFailed := elapsed(f.At, o.from) < slowJoin && elapsed(o.to, f.At) < slowJoin                 // slow commits are not logged
+			near := elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.firstSign()) < kafka.DefaultSession // a slow write fails late
+			timerFailed := elapsed(f.At, o.from) < slowJoin && elapsed(o.to, f.At) < slowJoin                          // slow commits are not logged
 			inferredRollout := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && slices.Contains(f.Also, FaultSlow)
 			// These libraries give no reason when they leave, and also leave when they restart after an error.
 			mayHaveGivenUp := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && f.Successor != "" && f.behaviour().NoPollTimeout
@@ -280,7 +280,7 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			case waited && mostly && slices.Contains(f.Kinds, FaultSlow):
 				f.conclude("Writes to __consumer_offsets were failing, and a member commits before it rejoins.", FaultSlow)
 				f.Detail, f.Since, f.Also, f.Handler = DetailWrites, from, nil, false
-			case (f.Symptom == SymptomExpired || f.Symptom == SymptomLeft) && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
+			case f.mayHaveGivenUpID() && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can make a client give up its member ID."
 			case waited && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
@@ -295,4 +295,23 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			}
 		}
 	}
+}
+
+// firstSign returns when a fault first showed. A replacement can join a whole timeout before the old member is evicted.
+func (f *Fault) firstSign() logs.Instant {
+	if f.evicted() && f.Successor != "" && f.Until != logs.NoTime {
+		return min(f.At, f.Until)
+	}
+	return f.At
+}
+
+// mayHaveGivenUpID reports whether a fault has the symptom of a running consumer that takes a new member ID.
+func (f *Fault) mayHaveGivenUpID() bool {
+	switch f.Symptom {
+	case SymptomNotRejoined:
+		return f.firstSign() < f.At
+	case SymptomReplaced:
+		return f.Kinds[0] != FaultDeployment
+	}
+	return f.Symptom == SymptomExpired || f.Symptom == SymptomLeft
 }
