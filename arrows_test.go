@@ -79,7 +79,7 @@ var arrows = map[string][]string{
 	"incident":      {"internal/kafka", "internal/faultdetail", "internal/clientlib", "internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
 	"internal/diagnosis/finding": {"incident", "incident/logs", "internal/answer"},
-	"internal/clientlib":         {"incident/logs"},
+	"internal/clientlib":         {"incident/logs", "internal/kafka", "sim/trace"},
 	"internal/diagnosis":         {"incident", "incident/logs", "internal/answer", "internal/clientlib", "internal/diagnosis/finding", "internal/faultdetail", "internal/kafka", "internal/rounded", "sim/metrics", "sim/trace"},
 	"internal/faultdetail":       {},
 	"internal/bounded":           {},

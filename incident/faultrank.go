@@ -9,7 +9,6 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
-	"simulate/internal/kafka"
 	"simulate/internal/stable"
 )
 
@@ -65,7 +64,7 @@ func Harm(faults []Fault) float64 {
 		case SymptomPollTimeout:
 			own = f.idle(f.patience())
 		case SymptomExpired, SymptomNotRejoined, SymptomRemoved:
-			own = f.idle(cmp.Or(f.Timeout, kafka.DefaultSession))
+			own = f.idle(cmp.Or(f.Timeout, f.behaviour().DefaultSession()))
 			if slices.Equal(f.Kinds, []FaultKind{FaultSlow}) { // the session of a static member expires after its poll timeout
 				own = f.idle(f.patience() + f.Timeout)
 			}

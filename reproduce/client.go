@@ -39,14 +39,18 @@ var silentLibraries = []string{"librdkafka", "sarama", "kafkajs", "kafka-python"
 
 // library returns what is known of the library of a process; "" when nothing is.
 func (s *story) library(p *process) setting {
-	if modelOf(logs.NoLibrary, incident.ClientOf(p.lives[0].id)) == streamsClient.value {
+	byID := modelOf(logs.NoLibrary, incident.ClientOf(p.lives[0].id))
+	if byID == streamsClient.value {
 		return streamsClient
 	}
-	if s.followUps {
-		return setting{"client", streamsClient.value, derived, "only Streams schedules follow-up rebalances"}
+	if s.framework != "" {
+		return setting{"client", s.framework, derived, "members rejoin for a reason that only this framework gives"}
 	}
 	if facts := s.factsOf(p); facts != nil {
 		return facts.client()
+	}
+	if byID == consumers.KafkaConnect { // its other reasons are those of a Java consumer
+		return setting{"client", byID, derived, "the client ID is that of a worker"}
 	}
 	for _, l := range p.lives {
 		for _, library := range []string{"franz-go", "java"} {
@@ -54,8 +58,7 @@ func (s *story) library(p *process) setting {
 				return setting{"client", library, derived, "join and leave reasons are this library's"}
 			}
 		}
-		// The ID of a Connect worker is no consumer's, and its group is rebuilt with plain consumers.
-		if model := modelOf(logs.NoLibrary, incident.ClientOf(l.id)); model != "" && model != consumers.KafkaConnect {
+		if model := modelOf(logs.NoLibrary, incident.ClientOf(l.id)); model != "" {
 			return setting{"client", model, derived, "the client ID has this library's default format"}
 		}
 		if l.direct && len(s.clients) == 0 && s.suggestsPollTimeout() { // kafka-go has no poll timeout

@@ -265,7 +265,7 @@ func (r *Reproduction) noteBlocker(x *selected, ranked [][]incident.Fault) bool 
 		r.Blocker.Fix += " If it was a pause or network loss, a longer session.timeout.ms avoids the eviction."
 	}
 	if delaysTasks && !ofWorkers {
-		r.Blocker.Fix += " To simulate the workers, add --client connect."
+		r.Blocker.Fix += " To simulate the workers, use --client connect."
 	} else if simulated && !delaysTasks {
 		r.Blocker.Fix += " No consumer timeout prevents this fault."
 	}

@@ -1,6 +1,7 @@
 package reproduce
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -30,7 +31,7 @@ type story struct {
 	counted   int                // rebalances in the log of a sketch
 	reasons   bool               // rebalances have reasons, as those of brokers since 2.1
 	counts    bool               // generations have numbers of members, as those of brokers since 2.8
-	followUps bool               // a member rejoined for a reason that only Streams gives
+	framework string             // a member rejoined for a reason that only this client gives
 	stalls    bool               // the hypothesis explains a fault by slow processing
 	routine   bool               // graceful deployments and scaling explain the whole log
 	vague     bool               // only clients logged: neither reasons nor numbers of members are known
@@ -101,7 +102,7 @@ func tell(group string, events, earlier []logs.Event, clients []*clientFacts, fa
 		s.note(i)
 		e := &s.events[i]
 		s.reasons = s.reasons || e.Kind == logs.Preparing && e.Reason != trace.NoReason
-		s.followUps = s.followUps || clientlib.IsStreamsReason(e.ClientReason)
+		s.framework = cmp.Or(s.framework, clientlib.OfReason(e.ClientReason).Name)
 		s.counts = s.counts || e.Kind == logs.Completing && e.Members > 0
 	}
 	s.populate(s.inherit(earlier), len(earlier) > 0)

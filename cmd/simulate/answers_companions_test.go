@@ -121,7 +121,9 @@ func TestATryOptionDoesNotReplaceTheChangeForTheSafetyFloor(t *testing.T) {
 	wantAll(t, screen, "rebalance delay of 1m", "it does not replace the change below")
 	wantNone(t, screen, "needless", "was not searched")
 	saveLogOfApp(t)
-	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "add --client connect")
+	screen = flatOutput("reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "client=connect")
+	wantNone(t, screen, "--client connect")
 }
 
 // A session timeout below the pause evicts no healthy member either, but only because the probe kills the pod first.

@@ -3,11 +3,14 @@
 package clientlib
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
+	"simulate/sim/trace"
 )
 
 // Behaviour describes a library, or a framework on top of one.
@@ -26,18 +29,25 @@ type Behaviour struct {
 	SlowSign            string        // what shows slow processing, if no poll timeout does
 
 	clientID *regexp.Regexp // of the client IDs that it generates
+	session  time.Duration  // its default session timeout, if that is not Java's
 }
+
+// DefaultSession returns the library's default session timeout, or that of Java if the library is unknown.
+func (b Behaviour) DefaultSession() time.Duration { return cmp.Or(b.session, kafka.DefaultSession) }
 
 const notJoined = `the broker logs "members who haven't joined"`
 
 // Streams is the behaviour of Kafka Streams.
 var Streams = Behaviour{Name: "streams", Library: logs.Java, clientID: id(`-StreamThread-`), StaysOnClose: true, UnsubscribesOnClose: true}
 
+// A worker's client ID ends with a counter or with its advertised address.
+var connect = Behaviour{Name: "connect", Library: logs.Connect, clientID: id(`^connect-(\d+|.+:\d+)$`), session: 10 * time.Second}
+
 // table lists frameworks before their library.
 var table = []Behaviour{
 	Streams,
 	{Name: "java", Library: logs.Java, clientID: id(`^(consumer|connector-consumer)-`), UnsubscribesOnClose: true},
-	{Name: "connect", Library: logs.Connect, clientID: id(`^connect-`)},
+	connect,
 	{Name: "librdkafka", Library: logs.Librdkafka, clientID: id(`^rdkafka$`)},
 	{
 		Name: "franz-go", Library: logs.FranzGo, clientID: id(`^kgo$`), NoPollTimeout: true, OneNotice: true, LogsLeave: true,
@@ -45,27 +55,32 @@ var table = []Behaviour{
 	},
 	{
 		Name: "sarama", Library: logs.Sarama, clientID: id(`^sarama$`), NoPollTimeout: true, OneNotice: true,
-		SlowSign: "a ConsumeClaim that outlasts the rebalance timeout",
+		SlowSign: "a ConsumeClaim that outlasts the rebalance timeout", session: 10 * time.Second,
 	},
 	{
 		Name: "kafka-go", Library: logs.KafkaGo, clientID: id(`segmentio/kafka-go`), OneNotice: true, SlowSign: notJoined,
-		Rejoin: 11 * time.Second, // it first waits for a fetch of up to 10s
+		Rejoin:  11 * time.Second, // it first waits for a fetch of up to 10s
+		session: 30 * time.Second,
 	},
 	{
 		Name: "kafkajs", Library: logs.KafkaJS, clientID: id(`^kafkajs$`), HandlerHeartbeats: true, NoPollTimeout: true,
-		OneNotice: true, SlowSign: "a handler that runs longer than sessionTimeout",
+		OneNotice: true, SlowSign: "a handler that runs longer than sessionTimeout", session: 30 * time.Second,
+	},
+	{
+		Name: "kafka-python", Library: logs.KafkaPython, clientID: id(`^kafka-python-(1\.4|2)\.`), WarnsOfRebalance: true,
+		LogsLeave: true, session: 10 * time.Second,
 	},
 	{Name: "kafka-python", Library: logs.KafkaPython, clientID: id(`^kafka-python-`), WarnsOfRebalance: true, LogsLeave: true},
 	{
 		Name: "aiokafka", Library: logs.Aiokafka, clientID: id(`^aiokafka-`), HandlerHeartbeats: true,
-		WarnsOfRebalance: true, LogsLeave: true,
+		WarnsOfRebalance: true, LogsLeave: true, session: 10 * time.Second,
 		SlowSign: "slow callbacks in asyncio debug mode; batch duration",
 	},
 	{
 		Name: "ruby-kafka", Library: logs.RubyKafka, clientID: id(`^ruby-kafka$`), HandlerHeartbeats: true, OneNotice: true,
-		SlowSign: "a handler that runs longer than session_timeout",
+		SlowSign: "a handler that runs longer than session_timeout", session: 30 * time.Second,
 	},
-	{Name: "brod", Library: logs.Brod, clientID: id(`^brod$`), OneNotice: true, SlowSign: notJoined},
+	{Name: "brod", Library: logs.Brod, clientID: id(`^brod$`), OneNotice: true, SlowSign: notJoined, session: 30 * time.Second},
 }
 
 func id(pattern string) *regexp.Regexp { return regexp.MustCompile(pattern) }
@@ -85,7 +100,14 @@ func Of(library logs.Library, clientID string) Behaviour {
 	return plain
 }
 
-// IsStreamsReason reports whether only Kafka Streams gives a reason for a rejoin. It shows Streams behind a custom client ID.
-func IsStreamsReason(reason string) bool {
-	return strings.HasPrefix(reason, "triggered followup rebalance")
+// OfReason returns the framework that alone gives a reason for a rejoin, or the zero value. It shows a framework behind a
+// custom client ID.
+func OfReason(reason string) Behaviour {
+	switch {
+	case strings.HasPrefix(reason, "triggered followup rebalance"):
+		return Streams
+	case reason == "connect worker requested rejoin", reason == trace.ScheduledRebalance:
+		return connect
+	}
+	return Behaviour{}
 }

@@ -114,6 +114,9 @@ func triggerRepair(r *reproduce.Reproduction) string {
 	case faultdetail.WarmUp:
 		return answer.Clause(clientOf(r), answer.AwaitWarmUp)
 	case faultdetail.Metadata:
+		if library(r) == "connect" {
+			return "if no connector changed, " + answer.Clause(clientOf(r), answer.SeparateConnect)
+		}
 		text := "if topics changed, " + answer.Clause(clientOf(r), answer.StableTopics)
 		if r.Protocol == reproduce.Classic && (library(r) == "" || library(r) == "kafka-python") {
 			text += ". With kafka-python 3, " + answer.Clause(clientOf(r), answer.AwaitJoin)

@@ -18,6 +18,7 @@ type client struct {
 	library  logs.Library
 	slowSign string
 	rejoin   time.Duration
+	session  time.Duration                  // the default of the library
 	mixed    map[string]clientlib.Behaviour // see mixedLibraries
 	static   bool                           // the group already uses static membership
 }
@@ -54,8 +55,10 @@ func clientIDs(g *incident.Group) []string {
 
 // behaviourOf returns what a group's library does. In a mixed group, any other library or framework outranks plain Java.
 func behaviourOf(g *incident.Group) clientlib.Behaviour {
-	if slices.ContainsFunc(g.Rebalances, func(r incident.Rebalance) bool { return clientlib.IsStreamsReason(r.ClientReason) }) {
-		return clientlib.Streams
+	for i := range g.Rebalances {
+		if b := clientlib.OfReason(g.Rebalances[i].ClientReason); b.Name != "" {
+			return b
+		}
 	}
 	library := libraryOf(g)
 	for _, id := range slices.Compact(clientIDs(g)) {
@@ -69,7 +72,7 @@ func behaviourOf(g *incident.Group) clientlib.Behaviour {
 // clientOf returns the names for a group's library, without options that the group uses already. Java's are the default.
 func clientOf(g *incident.Group) client {
 	b := behaviourOf(g)
-	c := client{Client: answer.ClientNamed(b.Name), library: b.Library, slowSign: b.SlowSign, rejoin: b.Rejoin}
+	c := client{Client: answer.ClientNamed(b.Name), library: b.Library, slowSign: b.SlowSign, rejoin: b.Rejoin, session: b.DefaultSession()}
 	for i := range g.Clients {
 		c.static = c.static || g.Clients[i].Instance != ""
 	}

@@ -4,11 +4,12 @@ import (
 	"time"
 
 	"simulate/incident"
+	"simulate/incident/logs"
 	"simulate/internal/answer"
+	"simulate/internal/clientlib"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
-	"simulate/sim/trace"
 )
 
 const (
@@ -23,13 +24,13 @@ func (d *diagnoser) tasksOfEvictedWorker() findings { return d.delayedTasks(d.fa
 // delayedTasks finds a Connect worker that rejoined one scheduled.rebalance.max.delay.ms after another was gone. A worker
 // gives the same reason for a changed connector, so only the default delay can be recognised.
 func (d *diagnoser) delayedTasks(exits []incident.Fault) findings {
-	const requested, tolerance = "connect worker requested rejoin", 15 * time.Second
+	const tolerance = 15 * time.Second
 	var left *incident.Fault
 	var wait time.Duration
 	times := 0
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
-		if r.ClientReason != requested && r.ClientReason != trace.ScheduledRebalance {
+		if clientlib.OfReason(r.ClientReason).Library != logs.Connect {
 			continue
 		}
 		f := first(exits, func(f *incident.Fault) bool { return (r.At.Sub(f.At) - tasksDelay).Abs() < tolerance })

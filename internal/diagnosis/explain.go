@@ -155,7 +155,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		}
 		e.Title = title
 		e.Cause, e.Fixes = capitalized(title)+". "+f.Evidence, append(e.Fixes, d.fixesFor(f, f.Kinds[0], blocking)...)
-		sizePause(&e, f)
+		d.sizePause(&e, f)
 		if f.Symptom == incident.SymptomPollTimeout && !f.Callback && detail != faultdetail.BackOff {
 			d.noteCallback(&e)
 		}
@@ -292,20 +292,25 @@ func (d *diagnoser) outlastedSession(f *incident.Fault) bool {
 }
 
 // sizePause adds the length of a pause, and a session timeout that would outlast it.
-func sizePause(e *finding.Explanation, f *incident.Fault) {
+func (d *diagnoser) sizePause(e *finding.Explanation, f *incident.Fault) {
 	const step = 30 * time.Second
 	if f.Overdue == 0 || f.Kinds[0] != incident.FaultPause {
 		return
 	}
-	pause := (cmp.Or(f.Timeout, answer.DefaultSession) + f.Overdue).Round(time.Second)
+	session := d.assumedSession()
+	pause := (cmp.Or(f.Timeout, session) + f.Overdue).Round(time.Second)
 	switch {
 	case f.Timeout > 0:
 		e.Cause += " Its session timeout is " + rounded.Duration(f.Timeout) + ", so the pause lasted about " + rounded.Duration(pause) + "."
-	case f.Since != logs.NoTime && f.At.Sub(f.Since) < answer.DefaultSession:
+	case f.Since != logs.NoTime && f.At.Sub(f.Since) < d.client.session:
 		e.Cause += " The pause lasted at most " + rounded.Duration(f.At.Sub(f.Since)+f.Overdue) + "."
 		return
 	default:
-		e.Cause += " With the default 45s session timeout, the pause lasted about " + rounded.Duration(pause) + "."
+		origin := "an inferred "
+		if session == d.client.session {
+			origin = "the default "
+		}
+		e.Cause += " With " + origin + metrics.Duration(session) + " session timeout, the pause lasted about " + rounded.Duration(pause) + "."
 	}
 	for i := range e.Fixes {
 		if value := max((2 * pause).Round(step), answer.DefaultSession); e.Fixes[i].ID == answer.RaiseSession && value <= 5*time.Minute {

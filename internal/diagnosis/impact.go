@@ -64,10 +64,12 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		all[0].Rebalances += d.UnseenCount
 	}
 	pollIntervalLogged := slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.PollInterval != "" })
+	session := d.assumedSession()
 	for i := len(all) - 1; i >= 0; i-- {
 		in := &all[i]
+		sized := withSession(faults[i], session)
 		in.Harm, in.Further = stopped[i], furtherTimes(faults[i])
-		seconds := incident.Harm(faults[i])
+		seconds := incident.Harm(sized)
 		if !math.IsInf(seconds, 1) {
 			in.Harm = max(in.Harm, time.Duration(min(seconds, longestHarm.Seconds())*float64(time.Second)))
 		}
@@ -99,7 +101,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		in.AllStopped = in.Harm == stopped[i] && !othersConsume && (verdict == finding.Stuck || verdict == finding.Frequent && in.Downtime > 0)
 		if verdict == finding.Stuck && in.Downtime > 0 && len(faults[i]) > 0 && isCooperative(d.Group) {
 			in.AllStopped = pollIntervalLogged // ownHarm knows only the default
-			if own := max(waits[i].Seconds(), ownHarm(faults[i])); !in.AllStopped {
+			if own := max(waits[i].Seconds(), ownHarm(sized)); !in.AllStopped {
 				in.Downtime = time.Duration(min(own, in.Harm.Seconds()) * cmp.Or(partitions, 1) * float64(time.Second))
 			}
 		}
@@ -111,7 +113,11 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			}
 			countEviction(in, f, d.lostMembers() > 0 || Awaited(f))
 			needsTimeout := removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
-			in.DefaultTimeouts = in.DefaultTimeouts || needsTimeout && f.For == 0 && f.Timeout == 0
+			if lacksSession(f) && f.For == 0 {
+				in.Session = session
+			} else if needsTimeout && f.For == 0 && f.Timeout == 0 {
+				in.DefaultTimeouts = true
+			}
 			mayHaveHung := f.UsesConsumerProtocol() && f.Symptom == incident.SymptomExpired && slices.Index(f.Kinds, incident.FaultSlow) > 0
 			in.KeptPolling = in.KeptPolling || mayHaveHung
 			inBatch := f.Kinds[0] == incident.FaultSlow && !f.Callback && f.Detail != incident.DetailWrites

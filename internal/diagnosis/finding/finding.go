@@ -53,7 +53,8 @@ type Incident struct {
 	// The impact of all occurrences.
 	Downtime         time.Duration // partition-time, estimated; 0 if unknown
 	OnePartition     bool          // the logs do not show how many partitions a member has, so Downtime counts one
-	DefaultTimeouts  bool          // Downtime rests on timeouts that the logs do not show
+	Session          time.Duration // the session timeout that Downtime assumes; 0 if it needs none, or a consumer listed it
+	DefaultTimeouts  bool          // Downtime rests on other timeouts that the logs do not show
 	AllStopped       bool          // Downtime is mostly a long rebalance, and assumes that it stopped every member
 	KeptPolling      bool          // Downtime leaves out a hang that may have come before an expiry
 	MaybeBusy        bool          // Downtime includes time between polls, in which a member may have been processing

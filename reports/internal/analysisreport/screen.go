@@ -238,6 +238,9 @@ func impact(in *finding.Incident) []string {
 	if in.Downtime > 0 {
 		downtime, note = textfmt.PartitionMinutes(in.Downtime)+" partition-minutes of downtime", "The downtime is an estimate"
 		var assumed []string
+		if in.Session > 0 {
+			assumed = append(assumed, "a "+metrics.Duration(in.Session)+" session timeout")
+		}
 		if in.DefaultTimeouts {
 			assumed = append(assumed, "default timeouts")
 		}

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"simulate/internal/testenv"
+)
+
+var assumedSession = regexp.MustCompile(`assumes an? (\w+) session timeout`)
+
+// A rebalance that waits for a stale member shows a lower bound of the session timeout. A member that expires soon after a
+// rebalance shows an upper bound.
+func TestAnalyzeAssumesNoSessionTimeoutThatTheLogRulesOut(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 109))
+	for i := range testenv.Scale(2, 12) {
+		session := time.Duration(100+draw.IntN(150)) * time.Second
+		events := eventAt("6m", "restart", `who = "app-2"`, "graceful = false", `down = "4s"`)
+		if i%2 == 1 {
+			session = time.Duration(8+draw.IntN(15)) * time.Second
+			events = eventAt("6m", "scale", `who = "app"`, "to = 5") + eventAt("6m05s", "kill", `who = "app-2"`)
+		}
+		client := []string{"java", "librdkafka", "spring"}[draw.IntN(3)]
+		saveLog(t, underLoad(15), fleetOf(client, 4, "0s", false)+fmt.Sprintf("\nconfig.session.timeout.ms = %d", session.Milliseconds()), events)
+
+		if got := durationIn(t, assumedSession, screenOf(t, "analyze", "server.log")); (got - session).Abs() > 8*time.Second {
+			t.Errorf("%s with a session timeout of %v: analyze assumes %v", client, session, got)
+		}
+	}
+}
+
+func TestAnalyzeAssumesTheSessionTimeoutOfTheLibrary(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for client, want := range map[string]string{"sarama": "0.2", "kafkajs": "0.5", "librdkafka": "0.8"} {
+		saveLog(t, underLoad(12), fleetOf(client, 4, "0s", false), eventAt("6m", "kill", `who = "app-2"`))
+		editLog(t, func(log string) string { return withSharedClientID(log, defaultClientID(client)) })
+
+		wantAll(t, screenOf(t, "analyze", "server.log"), "Impact "+want+" partition-minutes")
+	}
+}
+
+func TestReproduceSimulatesConnectWorkersThatItRecognises(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, c := range map[string]struct {
+		duration string
+		edit     func(string) string
+	}{
+		"by a reason": {"20m", strings.NewReplacer("scheduled.rebalance.max.delay.ms expired", "connect worker requested rejoin").Replace},
+		"by a number": {"10m", strings.NewReplacer("app-", "connect-").Replace},
+		"by its host": {"10m", strings.NewReplacer("app-", "connect-worker.example:808").Replace},
+	} {
+		saveLog(t, fmt.Sprintf("duration = %q\ntopic = [{ name = \"t\", partitions = 12 }]", c.duration), fleetOf("connect", 3, "0s", false),
+			eventAt("8m", "drop", `who = "app-2"`, `for = "40s"`))
+		editLog(t, c.edit)
+
+		if got, scenario := reproduced(t); got.Verdict != "reproduced" || !strings.Contains(scenario, `client = "connect"`) {
+			t.Errorf("%s: the verdict is %q, for\n%s", name, got.Verdict, scenario)
+		}
+	}
+}
+
+func TestAConsumerIsNoConnectWorkerForItsNameAlone(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(12), fleetOf("java", 3, "0s", false), eventAt("6m", "stall", `who = "app-2"`, `for = "330s"`))
+	editLog(t, strings.NewReplacer("app-", "connect-api-").Replace)
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "max.poll.records")
+}
+
+// The old member ID can end by a session timeout, by the rebalance timeout, or by the return of its static member.
+func TestNewMemberIDsAfterFailedWritesAreNoIncidentOfTheirOwn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	slowWrites := eventAt("5m", "slow-append", `append = "7s"`, `for = "70s"`)
+	restarts := eventAt("5m05s", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "15s"`)
+	for _, c := range []struct {
+		client  string
+		static  bool
+		session int
+		event   string
+	}{
+		{"kafkajs", false, 120, restarts},
+		{"kafkajs", false, 240, restarts},
+		{"aiokafka", true, 30, eventAt("5m05s", "scale", `who = "app"`, "to = 6")},
+	} {
+		saveLog(t, "duration = \"15m\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 10 }]",
+			fleetOf(c.client, 5, "0s", c.static)+fmt.Sprintf("\nconfig.session.timeout.ms = %d", 1000*c.session), slowWrites+c.event)
+
+		screen := screenOf(t, "analyze", "server.log")
+		wantAll(t, screen, "had failed writes")
+		wantNone(t, screen, "restart without LeaveGroup")
+	}
+}

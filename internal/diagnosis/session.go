@@ -1,0 +1,65 @@
+package diagnosis
+
+import (
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+)
+
+// shortestSession is the default of group.min.session.timeout.ms. A shorter silence comes from a gap in the log.
+const shortestSession = 6 * time.Second
+
+// assumedSession returns the session timeout of consumers that did not list theirs: the default of their library, unless the
+// times of the expiries rule that out.
+func (d *diagnoser) assumedSession() time.Duration {
+	const tolerance = time.Second
+	usual := d.client.session
+	session, least := usual, time.Duration(0)
+	for i := range d.Faults {
+		f := &d.Faults[i]
+		if f.Symptom != incident.SymptomExpired || f.At == logs.NoTime || f.Inferred || d.ClientView {
+			continue
+		}
+		if healthy := f.At.Sub(f.Since); f.Since != logs.NoTime && healthy > shortestSession-tolerance {
+			session = min(session, healthy)
+		}
+		if f.Kinds[0] != incident.FaultSlow { // a busy member keeps sending heartbeats while a rebalance waits for it
+			least = max(least, d.waitForExpiry(f))
+		}
+	}
+	if session = max(session, least); (session - usual).Abs() <= tolerance {
+		return usual
+	}
+	return session.Round(time.Second)
+}
+
+// waitForExpiry returns how long a phase of a rebalance had waited when a session expired, or 0.
+func (d *diagnoser) waitForExpiry(f *incident.Fault) time.Duration {
+	r := rebalanceAt(d.Group, f.At)
+	switch {
+	case r == nil:
+		return 0
+	case r.Prepared != logs.NoTime && f.At.Sub(r.Prepared) > incident.BrokerLag:
+		return f.At.Sub(r.Prepared)
+	}
+	return f.At.Sub(r.At)
+}
+
+// lacksSession reports whether the length of a fault is one session timeout, and its consumer did not list that.
+func lacksSession(f *incident.Fault) bool {
+	expired := f.Symptom == incident.SymptomExpired || f.Symptom == incident.SymptomRemoved
+	return expired && f.Timeout == 0 && !slices.Equal(f.Kinds, kinds{incident.FaultSlow})
+}
+
+// withSession returns copies of some faults, with a session timeout for those that lack one.
+func withSession(faults []incident.Fault, session time.Duration) []incident.Fault {
+	all := slices.Clone(faults)
+	for i := range all {
+		if lacksSession(&all[i]) {
+			all[i].Timeout = session
+		}
+	}
+	return all
+}
