@@ -11,6 +11,7 @@ import (
 
 // Each case gives a small incident to run or tune, or its broker log to reproduce, and checks the advice on the first screen.
 func TestAdviceCases(t *testing.T) {
+	testenv.Long(t)
 	const (
 		stallAndCrash = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
 		rollout       = `{ at = "2m", do = "rollout", who = "app", kind = "deployment" }`
@@ -43,7 +44,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		oneKeepsDying = `{ at = "1m", do = "kill", who = "app-2", every = "100s", times = 4 }`
 		kip848        = `config.group.protocol = "consumer"` + "\n"
 	)
-	for _, c := range testenv.Sample([]struct{ name, fleet, events, command, want string }{
+	for _, c := range []struct{ name, fleet, events, command, want string }{
 		{
 			"a fix is compared on runs with the incident", `client = "librdkafka"`, stallAndCrash,
 			"reproduce", `cooperative-sticky[ \d./]+helps`,
@@ -485,7 +486,7 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
 			"run", `^REBALANCE LOOP.*150% of capacity`,
 		},
-	}) {
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Chdir(t.TempDir()) // long paths would crowd the screen
 			input := "app.toml"

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 func TestLintOffersStaticMembershipOnlyForQuickRestarts(t *testing.T) {
@@ -41,6 +43,7 @@ func TestLintTakesNoDefaultThatShowWritesForAChoice(t *testing.T) {
 }
 
 func TestAnAutoscalerBelowTheLoadGetsTheSmallestSufficientMinimum(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"60/s\" }]", fleetOf("kafka-python", 2, "10s", false)+`
 per-record = "80ms"

@@ -12,6 +12,7 @@ import (
 
 // Reproduce lists the timeouts that it guesses, and tune has to be able to replace them.
 func TestTuneAppliesItsAdviceToAnAssumedTimeout(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, twelvePartitions, "count = 3\nassumed = [\"client\", \"config.session.timeout.ms\"]\n[fleet.config]\n"+
 		"session.timeout.ms = 10000  # assumed: fits the log", eventAt("2m", "pause", `who = "app-2"`, `for = "20s"`))
@@ -41,7 +42,8 @@ func TestTuneKeepsTheCommentsOfItsUser(t *testing.T) {
 }
 
 func TestTuneCanEditEveryReproducedScenario(t *testing.T) {
-	for seed := range testenv.Scale[uint64](2, 16) {
+	testenv.Long(t)
+	for seed := range uint64(16) {
 		t.Chdir(t.TempDir())
 		save(t, "app.toml", drawn.Plant(seed+1).Text())
 		log, _ := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")

@@ -30,6 +30,7 @@ func TestAStaticRestartHasOneVerdictUnderBothProtocols(t *testing.T) {
 }
 
 func TestRunAdvisesOnlyAShorterSessionThatItHasTested(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	advised := 0
 	for _, session := range []int{30, 45, 60, 120} {
@@ -61,6 +62,7 @@ func TestTuneAndRunEndAStaticMembersHangAlike(t *testing.T) {
 }
 
 func TestAPauseDoesNotHideAStaticMembersHang(t *testing.T) {
+	testenv.Long(t)
 	for protocol, stall := range map[string]string{"classic": "also expires if it stops polling", "consumer": "slow processing"} {
 		t.Chdir(t.TempDir())
 		saveLog(t, underLoad(30), staticFleet(protocol), longPause+lastingHang)

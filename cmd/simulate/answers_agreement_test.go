@@ -10,8 +10,9 @@ import (
 
 // An assignor cannot shorten a stall outside a rebalance, however it divides the partitions.
 func TestFewerPartitionsForTheFaultyMemberAreNoGain(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for n := range testenv.Scale(1, 6) {
+	for n := range 6 {
 		head := fmt.Sprintf("duration = \"12m\"\ntopic = [{ name = \"t\", partitions = %d }]", 7+3*n)
 		who := fmt.Sprintf("who = \"app-%d\"", 1+n%2)
 		events := eventAt("1m", "restart", who, `down = "5s"`) + eventAt("3m", "stall", who, `for = "400s"`)
@@ -36,12 +37,13 @@ event = [{ at = "3m", do = "stall", who = "app-1", for = "4m" }]`)
 }
 
 func TestTuneSeesTheLagThatLostConsumersCause(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for _, c := range testenv.Sample([]struct{ loss, title, detail string }{
+	for _, c := range []struct{ loss, title, detail string }{
 		{eventAt("2m", "kill", `who = "app-4"`), "FIX THE CAUSE", "not catching up"},
 		{eventAt("2m", "stop", `who = "app-1"`), "FIX THE CAUSE", "not catching up"},
 		{eventAt("2m", "scale", `who = "app"`, "to = 2"), "OVERLOADED: The group needs 180%", "It takes 4 consumers"},
-	}) {
+	} {
 		saveApp(t, loadedCluster("20/s"), "client = \"librdkafka\"\ncount = 4\nper-record = \"180ms\"", c.loss)
 		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "LAG GROWING")
 		wantAll(t, screenOf(t, "tune", "app.toml"), c.title, c.detail)
@@ -56,6 +58,7 @@ func TestNoSettingShortensARestartOfAllConsumers(t *testing.T) {
 }
 
 func TestTuneSaysWhichEvictionsItPrevents(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, twelveMinutes, fleetOf("sarama", 4, "0s", false), eventAt("3m", "drop", `who = "app"`, `for = "5m"`))
 	wantAll(t, screenOf(t, "tune", "app.toml"), "Result Fewer healthy evictions only in a 10s network drop")

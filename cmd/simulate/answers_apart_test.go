@@ -52,6 +52,7 @@ func TestTheWaitForACrashIsNoExampleOfASlowCallback(t *testing.T) {
 }
 
 func TestFailedCommitsKeepTheirOwnPlaceBesideADeployment(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	events := eventAt("6m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "30s"`) +
 		eventAt("20m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "2m"`)
@@ -83,6 +84,7 @@ func TestTheOptionToTryIsTheStatefulSetThatTheFixNames(t *testing.T) {
 }
 
 func TestTuneCallsASmallGainOptional(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	fleet := fleetOf("java", 8, "18s", false) + "\npauses = [\"g1\"]\nconfig.partition.assignment.strategy = [\"cooperative-sticky\"]"
 	saveApp(t, underLoad(25), fleet, rolloutOf("deployment"))

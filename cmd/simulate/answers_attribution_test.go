@@ -109,6 +109,7 @@ func TestTheTimeWithoutMembersRanksLoggedFaults(t *testing.T) {
 }
 
 func TestEveryCommandSeesAProbeLoopAlike(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	save(t, "app.toml", `duration = "45m"
 topic = [{ name = "media", partitions = 8, rate = "6/s", backlog = 12000 }]

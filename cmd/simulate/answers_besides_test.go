@@ -61,6 +61,7 @@ func TestOnlyTheClientsThatCannotMixAssignorsStop(t *testing.T) {
 }
 
 func TestTuneDoesNotJudgeAProtocolByAGroupWithFailedConsumers(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const canary = "[[fleet]]\nname = \"go\"\ngroup = \"app\"\nclient = \"franz-go\"\ntopics = [\"t\"]\ncount = 2\nstart.at = \"3m\"\n"
 	saveApp(t, "duration = \"8m\"\ntopic = [{ name = \"t\", partitions = 12 }]", fleetOf("librdkafka", 4, "0s", false), canary)
@@ -94,6 +95,7 @@ func TestAWaitForSlowCommitsNamesNoRequestInFlight(t *testing.T) {
 }
 
 func TestReproduceLeadsWithARestartLoopAsAnalyzeDoes(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(35), fleetOf("java-2.8", 5, "0s", false),
 		eventAt("5m", "restart", `who = "app-5"`, `down = "20s"`, `every = "3m"`, "times = 9")+
@@ -147,6 +149,7 @@ config = { max.poll.interval.ms = 90000, enable.auto.commit = false }`, eventAt(
 }
 
 func TestAnalyzeListsAnEvictionLongAfterFailedWrites(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, "brokers.count = 3\n"+underLoad(35), fleetOf("kafka-go", 5, "go", false)+"\npod.kind = \"deployment\"",
 		eventAt("10m", "slow-append", `append = "7s"`, `for = "3m"`)+eventAt("10m30s", "rollout", `who = "app"`, `kind = "deployment"`)+

@@ -1,6 +1,10 @@
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"simulate/internal/testenv"
+)
 
 // Only with the option does a pod named risk-4 exist when the drop begins.
 func TestAnEvictionByANetworkDropDoesNotCountAgainstLeavingOnClose(t *testing.T) {
@@ -27,6 +31,7 @@ pod.kind = "deployment"
 
 // The autoscaler flaps with about half of the seeds, but not with this one.
 func TestRunSaysWhenItsSeedIsFarBetterThanOthers(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const app = `duration = "30m"
 topic = [{ name = "images", partitions = 12, rate = "60/s" }]

@@ -98,6 +98,7 @@ func TestAnOutageFromFailedWritesOutranksAShorterOne(t *testing.T) {
 }
 
 func TestASecondFaultThatBlocksARebalanceKeepsItsShare(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(35), fleetOf("librdkafka", 5, "2s", false),
 		eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "60s"`)+

@@ -41,9 +41,10 @@ func TestTuneAsksForTheCauseBeforeASecondSearch(t *testing.T) {
 
 // Events start all but the first member of a reproduced group. Jitter must not take them out of its first rebalance.
 func TestTheTableOfReproduceHasTheLoggedRebalances(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	counts := regexp.MustCompile(`current \S+/(\d+) .*Rebalances: (\d+) logged`)
-	for seed := range testenv.Scale[uint64](2, 8) {
+	for seed := range uint64(8) {
 		draw := rand.New(rand.NewPCG(seed, 92))
 		count := 5 + draw.IntN(3)
 		save(t, "app.toml", fmt.Sprintf("%s\n[[fleet]]\nname = \"app\"\ntopics = [\"t\"]\ncount = %d\nstart.every = \"%dms\"\n%s",
@@ -76,6 +77,7 @@ config.max.poll.records = 100`, "")
 }
 
 func TestAnOptionWithoutNotesStillNamesItsBrokerRestart(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(35), fleetOf("librdkafka", 6, "1s", false)+"\nconfig.group.protocol = \"consumer\"",
 		eventAt("6m", "drop", `who = ["app-1", "app-4"]`, `for = "80s"`)+
@@ -176,6 +178,7 @@ config = { "auto.offset.reset" = "earliest" }`, "")
 }
 
 func TestEvictionsWithUnlikeReturnsAreToldApart(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for second, unlike := range map[string]bool{"5m": true, "70s": false} {
 		saveApp(t, underLoad(25), fleetOf("java", 4, "jvm", false),
@@ -193,6 +196,7 @@ func TestEvictionsWithUnlikeReturnsAreToldApart(t *testing.T) {
 
 // An eviction is the price of that option, but an operator in an outage has to hear of it.
 func TestRunNamesAHiddenTradeOffWithFarLessDowntime(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(35)+"\nbrokers.count = 3", fleetOf("librdkafka", 5, "1s", false),
 		eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "90s"`)+

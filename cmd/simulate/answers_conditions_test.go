@@ -121,6 +121,7 @@ autoscaler = { min = 3, max = 9, stabilization = "30s", demand = [`+strings.Join
 
 // This screen is full, so it only names the other faults.
 func TestSkippedRecordsShowBesideAWorseFault(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	save(t, "two-faults-kafkajs.toml", `duration = "28m"
 topic = [{ name = "mail", partitions = 6, rate = "30/s" }]

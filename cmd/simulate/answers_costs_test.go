@@ -122,6 +122,7 @@ func TestAGuessedLibraryThatDecidesIsNamed(t *testing.T) {
 }
 
 func TestTuneLeadsToTheOptionOfRunIfThatGainsMore(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const flapping = `count = 2
 client = "librdkafka"
@@ -130,10 +131,10 @@ boot = "10s"
 on-assign = "8s"
 pod.kind = "deployment"
 autoscaler = { min = 2, max = 10, lag = 100, stabilization = "30s" }`
-	for _, c := range testenv.Sample([]struct{ load, fleet, events, set string }{
+	for _, c := range []struct{ load, fleet, events, set string }{
 		{"", "count = 3", eventAt("2m", "slow-revoke", `who = "app-2"`, `for = "3m"`) + eventAt("3m", "scale", `who = "app"`, "to = 6"), "for=1s"},
 		{`rate = "30/s"`, flapping, "", "autoscaler.min=4"},
-	}) {
+	} {
 		save(t, "app.toml", "duration = '20m'\n[[topic]]\nname = 't'\npartitions = 12\n"+c.load+
 			"\n[[fleet]]\nname = 'app'\ntopics = ['t']\n"+c.fleet+"\n"+c.events)
 		_, next, _ := strings.Cut(screenOf(t, "run", "app.toml"), "Next:")

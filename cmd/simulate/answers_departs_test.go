@@ -26,6 +26,7 @@ func TestEachCommandOffersALongerSessionForAnUnreachableWorker(t *testing.T) {
 }
 
 func TestReproduceNamesItsStandInsAndALeaveAfterFailedWrites(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	events := eventAt("5m", "slow-append", `append = "8s"`, `for = "2m"`) + eventAt("5m20s", "restart", `who = "app-1"`, `down = "5s"`) +
 		eventAt("16m", "stall", `who = "app-3"`, `for = "7m"`)
@@ -71,6 +72,7 @@ func TestAnOptionThatOnlyShortensAWaitSaysSo(t *testing.T) {
 }
 
 func TestEpochBumpsAndRestartsByAProbeGetNoNoteAboutOtherFigures(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	fleet := fleetOf("librdkafka", 6, "8s", false) + `
 per-record = "10ms"
@@ -85,6 +87,7 @@ config.group.protocol = "consumer"`
 }
 
 func TestReproducePrefersAStatefulSetForStaticMembersWithState(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	fleet := fleetOf("streams", 4, "20s", true) + "\nconfig = { \"session.timeout.ms\" = 180000, restore-time = \"40s\" }"
 	saveLog(t, underLoad(40), fleet, rolloutOf("deployment"))

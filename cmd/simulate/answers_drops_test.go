@@ -27,9 +27,10 @@ config.auto.offset.reset = "earliest"`, backlog, drop, client))
 
 // These drops evict a member in some runs only, depending on when it sent its last heartbeat.
 func TestABorderlineDropDoesNotDecideTheEffectOfFewerRecords(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	helps := regexp.MustCompile(`max\.poll\.records=100[ \d.]+helps`)
-	for _, client := range testenv.Sample([]string{"kafka-python", "java", "spring"}) {
+	for _, client := range []string{"kafka-python", "java", "spring"} {
 		for _, drop := range []string{
 			`direction = "in", for = "68s"`, `direction = "in", for = "70s"`, `direction = "in", for = "72s"`, `for = "40s"`, `for = "42s"`,
 		} {
@@ -56,6 +57,7 @@ func TestADropOfAReplacedPodIsNoAllClear(t *testing.T) {
 
 // The rollout races, so another library can fit the count of rebalances better than the true one.
 func TestANetworkFaultIsTestedWithALibraryWhoseWaitsFit(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	save(t, "app.toml", `duration = "40m"
 brokers.count = 3

@@ -23,6 +23,7 @@ func TestAGroupThatCommitsNothingHasCompleteFigures(t *testing.T) {
 }
 
 func TestASavingFromRoundEventTimesIsNamed(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"200/s\" }]",
 		"client = \"sarama\"\ncount = 6\nper-record = \"2ms\"",

@@ -11,6 +11,7 @@ import (
 
 // A crash loop limits the session timeout, so a pause cannot have held the rebalance for minutes.
 func TestAHypothesisWithoutTheStuckRebalanceRatesNoFix(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, "duration = \"35m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"100/s\" }]",
 		fleetOf("java-3.9", 5, "0s", false)+"\nper-record = \"6ms\"",

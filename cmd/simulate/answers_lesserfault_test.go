@@ -150,6 +150,7 @@ func TestRunShowsAnOptionThatBeatsTheOneToTry(t *testing.T) {
 }
 
 func TestReproduceWarnsOfALongSessionWithoutStaticMembership(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(40), fleetOf("streams", 3, "25s", true)+`
 config = { session.timeout.ms = 300000, num.stream.threads = 2, restore-time = "20s" }`, rolloutOf("deployment"))
@@ -189,6 +190,7 @@ func TestCooperativeRebalancingIsNotCreditedToOneFault(t *testing.T) {
 
 // After a broker crash, kafkajs abandons its member ID, and the group waits for that session.
 func TestALongerSessionOfKafkajsComesWithItsRetries(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const longer = "--set fleet.app.config.session.timeout.ms="
 	const head = `duration = "30m"
@@ -210,6 +212,7 @@ topic = [{ name = "t", partitions = 12, rate = "6/s" }]`
 
 // Streams stays a member when it closes, so a scenario needs no kill to express a missing LeaveGroup.
 func TestAKilledStreamsInstanceNeedsStandbysNotClose(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, down := range []string{"70s", "2m", "5m"} {
 		saveApp(t, underLoad(30), fleetOf("streams", 4, "10s", false)+"\nconfig = { restore-time = \"3m\", persistent-state = false }",
@@ -283,6 +286,7 @@ func TestAStuckHeadlineCountsEveryStandstill(t *testing.T) {
 }
 
 func TestTheLongestSafeSessionEvictsNoHealthyMember(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveSlowRevokers(t)
 	with := func(session string) string {

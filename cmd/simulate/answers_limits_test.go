@@ -9,6 +9,7 @@ import (
 )
 
 func TestTheAdviceNamesTheLimitOfAnAutoscaler(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range []struct{ rate, fleet, want string }{
 		{"12/h", `autoscaler = { min = 0, max = 4, lag = 1000, cooldown = "1m" }`, "--set-b fleet.app.autoscaler.min=1"},
 		{"50/s", `autoscaler = { min = 2, max = 4, lag = 100 }`, "raise the autoscaler's maximum"},

@@ -38,6 +38,7 @@ func TestTheConsumersOfOneProcessAreNoLostNode(t *testing.T) {
 
 // The advice without runs has to agree with what the runs measure.
 func TestNoSessionTimeoutKeepsAKafkaGoMemberThatCannotReconnect(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, fault := range []string{
 		eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, `down = "2m"`, "graceful = false"),
@@ -62,6 +63,7 @@ func TestTuneSaysThatAGracefulBrokerRestartRarelyEvictsKafkaGo(t *testing.T) {
 }
 
 func TestALongerSessionIsNoAdviceBesideExitsWithoutLeaveGroup(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(30), "client = \"franz-go\"\ncount = 6\nboot = \"go\"\nconfig.\"group.protocol\" = \"consumer\"",
 		eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "30s"`)+

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // The downtime of a lesser incident is a sum, so its row must not date it as one event.
@@ -54,6 +56,7 @@ config."group.protocol" = "consumer"`, eventAt("4m", "rollout", `who = "app"`, `
 
 // librdkafka gives up its member ID if its session timeout passes without a coordinator, and its next commit is fenced.
 func TestAFencedMemberHasReachedItsCoordinator(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for size := 2; size <= 6; size++ {
 		saveLog(t, underLoad(8)+"\nbrokers.count = 3", fmt.Sprintf(`client = "librdkafka"

@@ -19,13 +19,14 @@ pod = { kind = "statefulset", liveness = {} }`
 var statefulRollout = eventAt("10m", "rollout", `who = "app"`, `kind = "statefulset"`)
 
 func TestTheFirstScreenHasAFixForTheSecondFault(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	hang := eventAt("5m", "stall", `who = "app-1"`, `for = "8m"`) + eventAt("330s", "scale", `who = "app"`, "to = 4")
-	for _, c := range testenv.Sample([]struct{ fleet, events, want string }{
+	for _, c := range []struct{ fleet, events, want string }{
 		{fleetOf("kafka-python", 3, "1s", false), hang + eventAt("20m", "drop", `who = "app-3"`, `for = "70s"`), "check firewalls"},
 		{fleetOf("java", 3, "1s", false), hang + eventAt("20m", "pause", `who = "app-3"`, `for = "70s"`), "Shorten the pauses"},
 		{slowBootingStreams, statefulRollout, "add a startup probe"},
-	}) {
+	} {
 		saveApp(t, underLoad(30), c.fleet, c.events)
 
 		wantAll(t, screenOf(t, "run", "app.toml"), c.want)

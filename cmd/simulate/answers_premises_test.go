@@ -13,6 +13,7 @@ const lightTraffic = "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 
 
 // A restart ends a scripted stall, although the service that it stands for would still be down.
 func TestARestartDoesNotRepairAnotherService(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const omits, cannot = "a restarted process would wait for it too", "cannot repair another service"
 	fleet := fleetOf("spring", 4, "5s", false)

@@ -83,6 +83,7 @@ func TestTuneDoesNotApplyAPollIntervalThatProlongsAStall(t *testing.T) {
 
 // The group recovers between these stalls, and a broker logs each of them like a restart.
 func TestRepeatedStallsOfOneConsumerAreNoLoopAndNoDeployment(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, "duration = \"40m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"60/s\" }]",
 		fleetOf("librdkafka", 4, "0s", false)+"\nper-record = \"10ms\"\nconfig.max.poll.interval.ms = 60000",

@@ -161,6 +161,7 @@ func TestNoCommandWaitsOutANetworkOutage(t *testing.T) {
 }
 
 func TestATimeoutMayOutlastABriefDependencyFault(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, c := range []struct{ fleet, inRun, inTune string }{
 		{"config.max.poll.interval.ms = 30000", "max.poll.interval.ms=1m30s", "max.poll.interval.ms=90000"},

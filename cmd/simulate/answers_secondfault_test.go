@@ -9,6 +9,7 @@ import (
 )
 
 func TestAHarmlessFailoverDoesNotDisplaceRestarts(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	restarts := eventAt("5m", "pause", `who = "any(app)"`, `for = "20s"`, `every = "6m"`, "times = 3")
 	const pods = `count = 6
@@ -38,8 +39,9 @@ config."group.protocol" = "consumer"`, client),
 }
 
 func TestTuneEndsFatalErrorsBesideAFaultWithoutCure(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for _, client := range testenv.Sample([]string{"librdkafka", "java", "spring"}) {
+	for _, client := range []string{"librdkafka", "java", "spring"} {
 		saveCrashAndHang(t, client)
 		screen := screenOf(t, "tune", "app.toml")
 		wantAll(t, screen, "FIX THE CAUSE", "No more fatal errors", "Remove group.instance.id", "prevents healthy evictions")
@@ -56,6 +58,7 @@ func TestDynamicMembershipIsNoFixForAPauseOrANetworkLoss(t *testing.T) {
 }
 
 func TestClosingInACrashLoopHelpsOnlyUnlessKilled(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(25), "client = \"librdkafka\"\ncount = 4\nboot = \"3s\"\npod.kind = \"deployment\"",
 		eventAt("3m", "kill", `who = "app-2"`, `every = "3m"`, "times = 6"))
@@ -88,6 +91,7 @@ func TestAnEvictionDuringFailedWritesIsNoSecondCrash(t *testing.T) {
 
 // A pod that is killed in its revoke callback leaves the same log as one that is killed in a long batch.
 func TestAKillAfterALongWaitMayBeInACallback(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	adviceNamesCallback := regexp.MustCompile(`in a thread dump\. If so, [^.]*callback`)
 	for _, earlier := range []string{eventAt("2m", "pause", `who = "app-2"`, `for = "20s"`, `every = "5m"`, "times = 3"), ""} {
@@ -106,6 +110,7 @@ pod = { kind = "deployment", liveness = { period = "5s", failures = 2, initial-d
 }
 
 func TestTuneOffersStableIDsAndDynamicMembersAsAlternatives(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(20), "count = 4\nstatic = true\npod.kind = \"deployment\"\nconfig.session.timeout.ms = 120000",
 		eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))

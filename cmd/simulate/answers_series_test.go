@@ -12,6 +12,7 @@ var (
 )
 
 func TestTwoSeriesOfEvictionsAreToldApart(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	fleet := fleetOf("sarama", 5, "0s", false)
 

@@ -29,9 +29,10 @@ func durationIn(t *testing.T, pattern *regexp.Regexp, screen string) time.Durati
 
 // How short a session timeout can be depends on whether the client replaces a connection that loses packets.
 func TestRunAndTuneShortenTheSessionAlike(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	events := eventAt("4m", "kill", `who = "app-3"`) + eventAt("9m", "pause", `who = "app-1"`, `for = "5s"`)
-	for _, client := range testenv.Sample([]string{"librdkafka", "java", "spring", "kafka-python", "aiokafka", "sarama", "franz-go"}) {
+	for _, client := range []string{"librdkafka", "java", "spring", "kafka-python", "aiokafka", "sarama", "franz-go"} {
 		for _, floor := range []string{"10s", "16s"} {
 			saveApp(t, fmt.Sprintf("%s\ntune.floor.drop = %q", twelveMinutes, floor),
 				fmt.Sprintf("client = %q\ncount = 4\nconfig.session.timeout.ms = 60000", client), events)

@@ -12,8 +12,9 @@ import (
 )
 
 func TestStaticMembershipIsNoFixForAHangThatARestartMeets(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for _, client := range testenv.Sample([]string{"kafka-python", "java", "librdkafka"}) {
+	for _, client := range []string{"kafka-python", "java", "librdkafka"} {
 		saveApp(t, underLoad(25), fleetOf(client, 4, "3s", false),
 			eventAt("5m", "stall", `who = "app-4"`, `for = "9m"`)+eventAt("6m", "restart", `who = "app-1"`, `down = "10s"`))
 		wantAll(t, screenOf(t, "tune", "app.toml", "--verbose"), "Static membership gains only while the events overlap")
@@ -31,6 +32,7 @@ func TestTuneAdvisesNoRolloutWhileOffsetsWritesAreSlow(t *testing.T) {
 }
 
 func TestDynamicMembershipAfterARefusalStatesItsCost(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(20), fleetOf("java", 4, "2s", true)+"\npod.kind = \"statefulset\"\nconfig.\"group.protocol\" = \"consumer\"",
 		eventAt("10m", "kill", `who = "app-3"`))
@@ -94,8 +96,9 @@ func TestReproduceSaysWhatItsTableAssumesOfRestarts(t *testing.T) {
 }
 
 func TestAShorterSessionIsNoAdviceForStaticMembersThatReturnLate(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for _, client := range testenv.Sample([]string{"streams", "java", "librdkafka"}) {
+	for _, client := range []string{"streams", "java", "librdkafka"} {
 		saveLog(t, underLoad(25), fleetOf(client, 4, "20s", true)+"\npod = { kind = \"statefulset\", scheduling = \"50s\" }",
 			eventAt("10m", "rollout", `who = "app"`, `kind = "statefulset"`))
 		screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
@@ -117,6 +120,7 @@ func TestALongerSessionForAPauseWaitsUntilAHangIsFixed(t *testing.T) {
 }
 
 func TestTuneNamesAHarmThatIsNoDowntime(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(20)+"\nbrokers = { count = 3, load = \"80s\" }", fleetOf("java", 4, "0s", false),
 		eventAt("10m", "broker-restart", `broker = "coordinator(app)"`, `down = "5m"`, "graceful = false"))
@@ -147,6 +151,7 @@ func TestAddedPartitionsCountInTheDowntimePerPartition(t *testing.T) {
 }
 
 func TestRunShowsTheCureOfASecondFaultBeforeATradeOff(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, "duration = \"35m\"\ntopic = [{ name = \"t\", partitions = 30, rate = \"900/s\" }]",
 		fleetOf("librdkafka", 5, "0s", false)+"\nconfig.group.protocol = \"consumer\"",

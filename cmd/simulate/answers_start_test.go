@@ -34,12 +34,13 @@ func tunedDowntime(t *testing.T) float64 {
 }
 
 func TestTuneDoesAsWellFromAnyCurrentSettings(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	kinds := []struct {
 		planned, afterCrash int
 		callbacks           string
 	}{{80, 60, ""}, {3, 110, ""}, {3, 110, `on-assign = "8s"`}, {85, 10, `on-assign = "8s"`}}
-	for i, kind := range kinds[:testenv.Scale(1, len(kinds))] {
+	for i, kind := range kinds {
 		r := rand.New(rand.NewPCG(uint64(i), 35))
 		fleet := fmt.Sprintf("count = 4\nclient = %q\n%s\n", []string{"java", "spring"}[r.IntN(2)], kind.callbacks)
 		events := ordinaryLife(kind.planned+r.IntN(10), kind.afterCrash+r.IntN(20))
@@ -83,6 +84,7 @@ func TestStreamsWithStateKeepsItsStaticMembers(t *testing.T) {
 }
 
 func TestTuneNamesADailyHangThatItCannotShorten(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, twelveMinutes, "count = 3", eventAt("2m", "stall", `who = "app-2"`, `for = "1h"`, "per-day = 1"))
 	screen := screenOf(t, "tune", "app.toml")

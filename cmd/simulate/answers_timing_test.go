@@ -59,6 +59,7 @@ autoscaler = { min = 4, max = 16, lag = 200, stabilization = "30s" }`, eventAt("
 }
 
 func TestAJobThatSharesTheGroupIsNamed(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const head = "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12 }, { name = \"audit\", partitions = 2 }]"
 	job := func(name, exit string) string {
@@ -142,6 +143,7 @@ func TestTheOptionToTryActsOnTheLostNodeAndNotOnAPause(t *testing.T) {
 }
 
 func TestTwoBurstsOfExpiriesAreToldApart(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(30), fleetOf("streams", 4, "0s", false)+"\nconfig.num.stream.threads = 2",
 		eventAt("8m9s", "restart", `who = "app-1"`, "graceful = false", `down = "3m"`)+
@@ -166,6 +168,7 @@ func TestAStaleMemberDoesNotShiftLaterReturns(t *testing.T) {
 }
 
 func TestReproduceSaysThatOtherWaitsWereShort(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for second, areShort := range map[string]bool{"20s": true, "2m": false} {
 		saveLog(t, underLoad(15), fleetOf("java", 4, "0s", false),
@@ -193,9 +196,10 @@ func TestNewInstanceIDsShowDespiteALongGroupSession(t *testing.T) {
 
 // The remaining consumers cannot keep up, so each batch is full and begins right after an assignment.
 func TestReproduceKeepsSlowProcessingForAPollLoopAfterAScaleDown(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	draw := rand.New(rand.NewPCG(35, 102))
-	for i := range testenv.Scale(1, 8) {
+	for i := range 8 {
 		count := 4 + draw.IntN(3)
 		head := fmt.Sprintf("duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"%d/min\" }]", (count-1)*(330+draw.IntN(40)))
 		saveLog(t, head, fleetOf("kafka-python", count, "0s", false)+"\nper-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000",

@@ -32,6 +32,7 @@ topic = [{ name = "t", partitions = 12, rate = "40/s" }]`, fleetOf("aiokafka", 4
 }
 
 func TestRunSaysWhoseCrashAGracefulShutdownReplaces(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(20)+"\nbrokers = { count = 3, load = \"20s\" }", fleetOf("sarama", 5, "0s", false),
 		eventAt("6m", "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, "graceful = false")+

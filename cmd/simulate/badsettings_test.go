@@ -71,6 +71,7 @@ func TestLintCountsTheExtraPodsOfARollout(t *testing.T) {
 }
 
 func TestAWaitOfMinutesPointsToTheSessionTimeout(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for session, blocks := range map[string]bool{"4m": true, "45s": false} {
 		fleet := fleetOf("java", 5, "0s", false) + "\nconfig.session.timeout.ms = \"" + session + "\""

@@ -17,6 +17,7 @@ import (
 
 // The logs in testdata/busy are of Kafka 4.4.0 and real consumers under load. b.log is the broker's.
 func TestRecordingsWithABacklog(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range []struct {
 		name, truth, client string
 		want, wrong         []string
@@ -138,8 +139,9 @@ func TestEstimatedDowntimeIsCloseToTheMeasuredOne(t *testing.T) {
 }
 
 func TestEveryCommandEndsALoopOfLongBatches(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for _, perRecord := range testenv.Sample([]string{"80ms", "70ms", "75ms"}) {
+	for _, perRecord := range []string{"80ms", "70ms", "75ms"} {
 		save(t, "app.toml", `duration = "6m"
 topic = [{ name = "t", partitions = 12, backlog = 90000 }]
 event = [{ at = "92s", do = "scale", who = "app", to = 3 }]

@@ -23,6 +23,7 @@ func afterStartup(log string) string {
 
 // Production logs rarely have every join. The headlines must not depend on those lines.
 func TestIncompleteLogsGiveTheSameHeadlines(t *testing.T) {
+	testenv.Long(t)
 	for _, variant := range []struct {
 		name, kafka string
 		change      func(log string) string
@@ -38,7 +39,7 @@ func TestIncompleteLogsGiveTheSameHeadlines(t *testing.T) {
 		{"without the startup", "4", afterStartup, []uint64{34, 42, 76, 115, 150}},
 	} {
 		t.Run(variant.name, func(t *testing.T) {
-			for _, seed := range testenv.Sample(variant.seeds) {
+			for _, seed := range variant.seeds {
 				want := headlines(t, seed, "4", func(log string) string { return log })
 				if got := headlines(t, seed, variant.kafka, variant.change); got != want {
 					t.Errorf("seed %d: got\n%s\nwant\n%s", seed, got, want)
@@ -62,6 +63,7 @@ func headlines(t *testing.T, seed uint64, kafka string, change func(log string) 
 
 // Each case cuts a log as an operator would, and checks the first screen.
 func TestCutLogs(t *testing.T) {
+	testenv.Long(t)
 	const (
 		backlog = `kafka = "3"
 topic = [{ name = "t", partitions = 8, backlog = 100000 }]
@@ -110,7 +112,7 @@ count = 4
 		_, rest, _ := strings.Cut(log[strings.LastIndex(log, "Loaded"):], "\n")
 		return rest
 	}
-	for _, c := range testenv.Sample([]struct {
+	for _, c := range []struct {
 		name, scenario string
 		cut            func(string) string
 		command, want  string
@@ -547,7 +549,7 @@ config = { max.poll.interval.ms = 30000, enable.auto.commit = false }`,
 				"client = \"franz-go\"\nstatic = true\nconfig.group.protocol = \"consumer\"",
 			afterStartup, "analyze", `^EVICTION`,
 		},
-	}) {
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			run := &answerCase{t: t, Planted: &drawn.Planted{}}

@@ -326,6 +326,7 @@ func TestARejoinLoopHasTheCausesThatItsReasonAllows(t *testing.T) {
 
 // Members need a few seconds to find a new coordinator. A rebalance that waits for that shows no fault of a consumer.
 func TestAShortWaitAfterAFailoverIsNoFaultOfAConsumer(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, at := range []string{"5m10s", "5m11s", "5m12s", "5m13s"} {
 		failover := eventAt(at, "broker-restart", `broker = "coordinator(app)"`, `down = "60s"`, "graceful = false")

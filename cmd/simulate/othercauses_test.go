@@ -40,6 +40,7 @@ func TestTuneLeadsWithACauseThatNoTimeoutFixes(t *testing.T) {
 }
 
 func TestAnAssignorGetsNoCreditForACallbackThatDidNotRun(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	missed := 0
 	for _, who := range []string{"app-1", "app-2", "app-3", "app-4"} {

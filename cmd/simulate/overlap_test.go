@@ -123,12 +123,13 @@ func TestASecondPlannedChangeRaisesNoAlarm(t *testing.T) {
 
 // Each fault of a scenario gets its own fix, and no other fault's.
 func TestFixesStayWithTheirFault(t *testing.T) {
+	testenv.Long(t)
 	const probe = "\npod = { kind = \"deployment\", grace = \"5s\", liveness = { initial-delay = \"40s\", period = \"5s\" } }"
 	stallInScaleUp := func(length string) string {
 		return eventAt("2m", "stall", `who = "app-1"`, "for = "+length) + eventAt("140s", "scale", `who = "app"`, "to = 6")
 	}
 	pauses := eventAt("3m", "pause", `who = "any(app)"`, `for = "35s"`, `every = "4m"`, "times = 4")
-	for _, c := range testenv.Sample([]struct{ name, fleet, config, events, command, want, never string }{
+	for _, c := range []struct{ name, fleet, config, events, command, want, never string }{
 		{
 			"a stall does not forbid a longer session for a pause", fleetOf("kafka-python", 5, "6s", false), "",
 			stallInScaleUp(`"4m"`) + eventAt("12m", "pause", `who = "app-4"`, `for = "70s"`), "tune", "session_timeout_ms=90000", "Remains",
@@ -144,7 +145,7 @@ func TestFixesStayWithTheirFault(t *testing.T) {
 				eventAt("16m", "restart", `who = "app-2"`, "graceful = false", `down = "5s"`),
 			"reproduce", `A\) close on exit, unless killed[ \d./]+helps.*pause: [^:]*If so, shorten the pauses\.`, `(or|and) A\b`,
 		},
-	}) {
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			log := brokerLog(t, c.fleet, c.config, c.events)
 			args := []string{c.command, strings.TrimSuffix(log, ".log")}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"simulate/internal/testenv"
 )
 
 func TestKillsOfContainersArePointedOut(t *testing.T) {
@@ -34,6 +36,7 @@ func TestKillsOfContainersArePointedOut(t *testing.T) {
 }
 
 func TestAListenerThatOutlastsTheShutdownExplainsTheEviction(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const member = "consumer-app-1-00000001-07d4-4edc-9143-1193e6c3f339"
 	const listeners = "[org.springframework.kafka.config.internalKafkaListenerEndpointRegistry]"

@@ -10,6 +10,7 @@ import (
 
 // Static membership hides the evictions of a member that still commits nothing.
 func TestReproduceShowsAFixWithoutProgress(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 8, rate = \"3/s\", backlog = 20000 }]",
 		fleetOf("kafka-python", 4, "0s", false)+"\nper-record = \"800ms\"\nconfig.auto.offset.reset = \"earliest\"", "")
@@ -24,6 +25,7 @@ func TestReproduceShowsAFixWithoutProgress(t *testing.T) {
 
 // A library that waits for the rebalance timeout has no poll timeout that could explain another member's leave.
 func TestAHangDoesNotMakeARestartASecondHang(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, tenHours, fleetOf("sarama", 4, "0s", false),
 		eventAt("70m", "stall", `who = "app-2"`, `for = "8m"`)+eventAt("71m", "restart", `who = "app-4"`, `down = "5s"`))

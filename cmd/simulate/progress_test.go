@@ -223,6 +223,7 @@ func TestLagIsNotTracedToALaterFault(t *testing.T) {
 }
 
 func TestFixesFitWhatTheScenarioHasAlready(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	probed := fleetOf("librdkafka", 8, "0s", false) + "\non-assign = \"2s\"\non-revoke = \"1s\"\npod.readiness = \"10s\""
 	saveLog(t, halfHour, probed, eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`, "max-surge = 1", "max-unavailable = 0"))

@@ -106,6 +106,7 @@ func TestTheNamespaceInAnInstanceIDDoesNotHideThePodName(t *testing.T) {
 }
 
 func TestAManifestBesideStreamsPropertiesIsNotSkippedSilently(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	save(t, "repo/k8s/app.yaml", ledgerManifest)
 	save(t, "repo/streams.properties", "application.id=repo\nsession.timeout.ms=60000\n")

@@ -160,6 +160,7 @@ config.auto.offset.reset = "earliest"`, "")
 
 // The cycles last about five minutes, so some leaves have the timing of a poll timeout.
 func TestReproduceInventsNoStallsUnderAnAutoscaler(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	var demand string
 	for at := 120; at < 1500; at += 300 {
@@ -281,9 +282,10 @@ autoscaler = { min = 4, max = 9, stabilization = "60s", demand = [`+demand+"] }"
 
 // A request from before the outage arrives late and fences the consumer's new member.
 func TestAConsumerThatFencedItselfHasNoDuplicate(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	crash := eventAt("30s", "restart", `who = "app-1"`, "graceful = false", `down = "50s"`)
-	for seconds := 100; seconds > 50; seconds -= testenv.Scale(25, 5) {
+	for seconds := 100; seconds > 50; seconds -= 5 {
 		drop := func(who string) string {
 			return eventAt("2m", "drop", "who = "+who, fmt.Sprintf(`for = "%ds"`, seconds))
 		}

@@ -31,9 +31,10 @@ func longestSync(t *testing.T, file string) float64 {
 }
 
 func TestAReproductionHasTheLogsSyncPhaseAndNoIdleMembers(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	longWaits := 0
-	for seed := range testenv.Scale[uint64](2, 8) {
+	for seed := range uint64(8) {
 		r := rand.New(rand.NewPCG(seed, 41))
 		members := 4 + r.IntN(4)
 		renamedRollout(t, []string{"librdkafka", "sarama"}[seed%2], members, fmt.Sprintf("%ds", 5+r.IntN(26)))

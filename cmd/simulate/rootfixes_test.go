@@ -292,6 +292,7 @@ func TestInitialDelayCannotCoverALongStart(t *testing.T) {
 }
 
 func TestKafkajsNeedsRetriesThatOutlastAFailover(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const fix = "Raise retry.retries"
 	saveCrash := func(down string) {

@@ -147,6 +147,7 @@ func TestProbingShowsStreamsBehindACustomClientID(t *testing.T) {
 }
 
 func TestTuneSendsNoGroupToKIP848ForItsCrashes(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, halfHour, fleetOf("librdkafka", 4, "3s", false)+"\npod.kind = \"deployment\"\nconfig.session.timeout.ms = 120000", killsInTurn(15, 240))
 

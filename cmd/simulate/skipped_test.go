@@ -33,8 +33,9 @@ func skippedRecords(t *testing.T, args ...string) (exact, maybe int) {
 
 // Half of the records go to the new partitions, until the metadata refresh at 10m finds them.
 func TestRecordsOfNewPartitionsAreCounted(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for seed := range testenv.Scale[uint64](2, 8) {
+	for seed := range uint64(8) {
 		r := rand.New(rand.NewPCG(seed, 67))
 		rate, at := 20+r.IntN(200), 330+r.IntN(150)
 		saveLoaded(t, `duration = "15m"`, rate, fleetOf("java", 1+r.IntN(4), "0s", false),

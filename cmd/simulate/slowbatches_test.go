@@ -27,8 +27,9 @@ func wantAll(t *testing.T, screen string, parts ...string) {
 
 // A batch that outlasts the poll interval by less than a session evicts no static member, but is never committed.
 func TestPollTimeoutsOfStaticMembersAreFound(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for seed := range testenv.Scale[uint64](1, 3) {
+	for seed := range uint64(3) {
 		r := rand.New(rand.NewPCG(seed, 37))
 		client := []string{"java", "java-3.9", "spring"}[seed]
 		saveLog(t, backlogged, workingOff(client, 3+r.IntN(4), true, 610+r.IntN(60)), "")

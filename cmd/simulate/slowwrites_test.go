@@ -54,8 +54,9 @@ func TestAShutdownDoesNotWaitForTheWritesToRecover(t *testing.T) {
 }
 
 func TestReproduceRepeatsWritesThatTimeOut(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for seed := range testenv.Scale[uint64](2, 8) {
+	for seed := range uint64(8) {
 		r := rand.New(rand.NewPCG(seed, 40))
 		size := 2 + r.IntN(5)
 		events := writesTimeOut(90+r.IntN(60)) + eventAt(fmt.Sprintf("%ds", 122+r.IntN(18)), "scale", `who = "app"`, fmt.Sprint("to = ", size+1))

@@ -19,8 +19,9 @@ func lateFleet(keys, at string) string {
 
 // With a session timeout above the rebalance timeout, a static member blocks rebalances whether it is dead or alive.
 func TestLogsListWhyAStaticMemberBlocksRebalances(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	for seed := range testenv.Scale[uint64](3, 20) {
+	for seed := range uint64(20) {
 		r := rand.New(rand.NewPCG(seed, 35))
 		length := fmt.Sprintf(`"%ds"`, []int{160, 560, 1060, 2460}[r.IntN(4)])
 		fault := [][]string{
