@@ -481,11 +481,11 @@ func (c *classifier) joinPhase(end int) {
 		}
 		break
 	}
-	findingCoordinator := c.justLoaded(&f) && elapsed(c.clues[c.loaded].at, f.At) < prompt
-	if findingCoordinator && f.ordinaryWait() {
+	brief := len(f.Kinds) > 1 && took <= longWait+simultaneous
+	if c.justLoaded(&f) && (brief || f.ordinaryWait()) { // each member finds a new coordinator after its own back-off
 		return
 	}
-	if len(f.Kinds) > 1 && took <= longWait+simultaneous {
+	if brief {
 		f.Evidence += " A heartbeat interval that long would also explain it."
 	}
 	c.faults = append(c.faults, f)

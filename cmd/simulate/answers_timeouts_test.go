@@ -95,3 +95,17 @@ func TestNewMemberIDsAfterFailedWritesAreNoIncidentOfTheirOwn(t *testing.T) {
 		wantNone(t, screen, "restart without LeaveGroup")
 	}
 }
+
+// kafkajs doubles its back-off while the coordinator is away, so its members return seconds apart.
+func TestMembersThatFindANewCoordinatorInTurnAreNotSlow(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale(1, 12) {
+		saveLog(t, fmt.Sprintf("seed = %d\nduration = \"4m\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 6 }]", 137000473+seed),
+			fleetOf("kafkajs", 3, "0s", false),
+			eventAt("73s", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "26s"`))
+
+		screen := screenOf(t, "reproduce", "server.log", "-o", fmt.Sprintf("%d.toml", seed))
+		wantAll(t, screen, "coordinator")
+		wantNone(t, screen, "slow processing")
+	}
+}
