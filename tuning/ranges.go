@@ -89,6 +89,9 @@ func (s *Search) longestSafeSession(ctx context.Context, best *candidate, chosen
 	if i < 0 || most <= chosen {
 		return most
 	}
+	if s.blamesCrashLoop() || s.cause != nil && s.cause.OtherLoop != "" { // each crash adds a stale member before the last expires
+		return chosen
+	}
 	for _, d := range slices.Backward(append(roundBetween(chosen+1, most-1), most)) {
 		longer := s.step(best, s.knobs.session, remedy.Span(d)).to
 		if longer != nil && !s.faults.Worse(ctx, s.checks(best)[i].Fault, s.checks(longer)[i].Fault, safety.ScreeningRuns) {

@@ -236,6 +236,8 @@ func rangeText(r safety.Range) string {
 		return "unknown"
 	case r.Highest == 0:
 		text = metrics.Brief(r.Lowest) + " or more"
+	case r.Highest == r.Lowest:
+		text = metrics.Brief(r.Lowest)
 	}
 	if r.Assumed {
 		text += " (assumed)"
