@@ -19,14 +19,14 @@ func TestAnalyzeAssumesNoSessionTimeoutThatTheLogRulesOut(t *testing.T) {
 	t.Chdir(t.TempDir())
 	draw := rand.New(rand.NewPCG(35, 109))
 	for i := range testenv.Scale(2, 12) {
-		session := time.Duration(100+draw.IntN(150)) * time.Second
-		events := eventAt("6m", "restart", `who = "app-2"`, "graceful = false", `down = "4s"`)
+		session := []time.Duration{90 * time.Second, 2 * time.Minute, 3 * time.Minute, 5 * time.Minute}[draw.IntN(4)]
+		events := eventAt("6m", "restart", `who = "app-2"`, "graceful = false", fmt.Sprintf(`down = "%ds"`, 4+draw.IntN(20)))
 		if i%2 == 1 {
 			session = time.Duration(8+draw.IntN(15)) * time.Second
 			events = eventAt("6m", "scale", `who = "app"`, "to = 5") + eventAt("6m05s", "kill", `who = "app-2"`)
 		}
 		client := []string{"java", "librdkafka", "spring"}[draw.IntN(3)]
-		saveLog(t, underLoad(15), fleetOf(client, 4, "0s", false)+fmt.Sprintf("\nconfig.session.timeout.ms = %d", session.Milliseconds()), events)
+		saveLog(t, underLoad(20), fleetOf(client, 4, "0s", false)+fmt.Sprintf("\nconfig.session.timeout.ms = %d", session.Milliseconds()), events)
 
 		if got := durationIn(t, assumedSession, screenOf(t, "analyze", "server.log")); (got - session).Abs() > 8*time.Second {
 			t.Errorf("%s with a session timeout of %v: analyze assumes %v", client, session, got)
@@ -108,4 +108,40 @@ func TestMembersThatFindANewCoordinatorInTurnAreNotSlow(t *testing.T) {
 		wantAll(t, screen, "coordinator")
 		wantNone(t, screen, "slow processing")
 	}
+}
+
+func TestNoLongerSessionTimeoutIsSafeInACrashLoop(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"sarama", "java", "librdkafka"} {
+		saveApp(t, underLoad(20), fleetOf(client, 4, "0s", false)+"\nconfig.session.timeout.ms = 30000",
+			eventAt("4m", "crash-loop", `who = "app-2"`, `up = "70s"`, `down = "40s"`, `until = "14m"`))
+
+		ranges := decoded[struct {
+			Production struct {
+				Ranges []struct {
+					Key     string
+					Highest float64 `json:"highest_ms"`
+				} `json:"safe_ranges"`
+			}
+		}](t, "tune", "app.toml").Production.Ranges
+		if len(ranges) == 0 || ranges[0].Highest != 30000 {
+			t.Errorf("%s: the safe ranges are %+v, want one that ends at 30s", client, ranges)
+		}
+	}
+}
+
+func TestReproduceSaysThatItsTableTakesAnUnexplainedLeaveForAShutdown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("librdkafka", 5, "0s", false) + "\nconfig.max.poll.interval.ms = 120000"
+	saveLog(t, underLoad(25), fleet, eventAt("4m", "kill", `who = "app-5"`)+eventAt("13m", "stall", `who = "app-2"`, `for = "200s"`))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "app-2 left the group", "The table assumes a shutdown")
+}
+
+func TestRunSaysWhyAStallEndsTheSessionOfKafkajs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(10), fleetOf("kafkajs", 3, "0s", false), eventAt("4m", "stall", `who = "app-2"`, `for = "50s"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "sends no heartbeats during a handler")
 }

@@ -43,8 +43,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	if a.OnlyBlocker && firstDetail(r) == incident.DetailAutoscaled {
 		a.Besides = r.Causes[0].Evidence + " Fix: " + sizeRepair(r) + "."
 	} else if i := slices.IndexFunc(r.Causes, mayBeUnrelated); a.OnlyBlocker && i >= 0 {
-		first, _, _ := strings.Cut(strings.TrimSuffix(r.Causes[i].Evidence, "."), ". ")
-		a.Besides = first + ". That may have another cause: simulate analyze lists the candidates."
+		a.Besides = firstSentence(r.Causes[i].Evidence) + " That may have another cause: simulate analyze lists the candidates."
 	}
 	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
 	a.LacksLines, a.Departs = hasDetail(r, faultdetail.Filtered), departs(r, &a)
@@ -59,8 +58,27 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 // mayBeUnrelated reports whether a cause consists of expired sessions or leaves that a blocker need not explain.
 func mayBeUnrelated(c reproduce.Cause) bool {
 	outlastsSession := len(c.Faults) > 1 && c.Faults[0] == incident.FaultDeployment && slices.Contains(c.Faults, incident.FaultRestart)
-	unexplainedLeave := slices.Contains(c.Faults, incident.FaultDeployment) && mayBeSlow(c) && c.Count == 1
-	return outlastsSession || c.Detail == incident.NoDetail && (unexplainedLeave || slices.Index(c.Faults, incident.FaultPause) == 0)
+	return outlastsSession || isUnexplainedLeave(c) || c.Detail == incident.NoDetail && slices.Index(c.Faults, incident.FaultPause) == 0
+}
+
+// isUnexplainedLeave reports whether a cause is one leave that can be a shutdown or a poll timeout.
+func isUnexplainedLeave(c reproduce.Cause) bool {
+	return c.Detail == incident.NoDetail && c.Count == 1 && slices.Contains(c.Faults, incident.FaultDeployment) && mayBeSlow(c)
+}
+
+// omittedStall describes a lesser leave that every tested run takes for a shutdown, or returns "".
+func omittedStall(r *reproduce.Reproduction) string {
+	testsStall := func(h reproduce.Hypothesis) bool { return h.Fits && slices.Contains(h.Faults, incident.FaultSlow) }
+	i := slices.IndexFunc(r.Causes, isUnexplainedLeave)
+	if i < 1 || len(r.Fixes) == 0 || slices.ContainsFunc(r.Hypotheses, testsStall) {
+		return ""
+	}
+	return firstSentence(r.Causes[i].Evidence) + " The table assumes a shutdown; a poll timeout would cost far more."
+}
+
+func firstSentence(text string) string {
+	first, _, _ := strings.Cut(strings.TrimSuffix(text, "."), ". ")
+	return first + "."
 }
 
 func decide(r *reproduce.Reproduction) answer.Incident {
@@ -265,6 +283,9 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	}
 	if omitsHealthyEviction(r) {
 		all = append(all, "The table takes the other eviction for an exit too. That consumer may have been paused or unreachable.")
+	}
+	if stall := omittedStall(r); stall != "" {
+		all = append(all, stall)
 	}
 	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
 		all = append(all, "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, "+

@@ -79,7 +79,7 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.RaiseSession) && f.Effect == reproduce.Harmful && outlastsSessions(r) && assumesStateless(r) {
 			row.Effect, row.Condition = canHarm, "can help if tasks have state. To test that, give --set restore-time."
 		}
-		if len(r.Current) > 1 || n != a.Try && mayBeCrashLoop(r) {
+		if len(r.Current) > 1 || n != a.Try && (mayBeCrashLoop(r) || !firstCauseDecided(r)) {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}
 		if f.ID == string(answer.Dynamic) && needsClose(r, f) && firstDetail(r) == faultdetail.Loop {

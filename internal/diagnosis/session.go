@@ -1,11 +1,13 @@
 package diagnosis
 
 import (
+	"math"
 	"slices"
 	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 )
 
 // shortestSession is the default of group.min.session.timeout.ms. A shorter silence comes from a gap in the log.
@@ -15,24 +17,27 @@ const shortestSession = 6 * time.Second
 // times of the expiries rule that out.
 func (d *diagnoser) assumedSession() time.Duration {
 	const tolerance = time.Second
-	usual := d.client.session
-	session, least := usual, time.Duration(0)
+	least, most := time.Duration(0), time.Duration(math.MaxInt64)
 	for i := range d.Faults {
 		f := &d.Faults[i]
 		if f.Symptom != incident.SymptomExpired || f.At == logs.NoTime || f.Inferred || d.ClientView {
 			continue
 		}
 		if healthy := f.At.Sub(f.Since); f.Since != logs.NoTime && healthy > shortestSession-tolerance {
-			session = min(session, healthy)
+			most = min(most, healthy)
 		}
 		if f.Kinds[0] != incident.FaultSlow { // a busy member keeps sending heartbeats while a rebalance waits for it
 			least = max(least, d.waitForExpiry(f))
 		}
 	}
-	if session = max(session, least); (session - usual).Abs() <= tolerance {
-		return usual
+	session := d.client.session
+	if least > session+tolerance { // the wait began some time after the last heartbeat
+		session = answer.RoundUp(least - tolerance)
 	}
-	return session.Round(time.Second)
+	if most < session-tolerance {
+		return max(least, most).Round(time.Second)
+	}
+	return session
 }
 
 // waitForExpiry returns how long a phase of a rebalance had waited when a session expired, or 0.

@@ -282,6 +282,9 @@ func (g *group) removal(fault *harm.Fault, r *harm.Removal) []string {
 	if r.Cause == trace.SessionExpired && r.PollLimit == 0 && r.Of.Kind == answer.SlowBatch && g.all(onClassicJava) {
 		cause = append(cause, "Its poll() had returned during a join, and Java then sends no heartbeats until the next one.")
 	}
+	if r.Cause == trace.SessionExpired && r.Of.Kind == answer.Stall && g.subject(fault).Case().SilentHandler {
+		cause = append(cause, "kafkajs sends no heartbeats during a handler unless that awaits heartbeat().")
+	}
 	return append(cause, g.failedWrites(fault))
 }
 
