@@ -79,7 +79,11 @@ func sessionBelowRequestTimeout(v *view) {
 			instead += "; a longer session timeout delays each failover"
 		}
 		fix := v.longerSession(s.plan, instead, s.to+sessionTimeout, need)
-		v.report(s.at(sessionTimeout), fix.withoutSetIf(v.expiresAnyway(s, need)),
+		if fix.set != "" && v.expiresAnyway(s, need) {
+			fix = cure{instead: "lower " + requestTimeout + ". A session timeout of " + in(need) + " would also do, but can prolong " +
+				"the faults of this scenario; compare with simulate run"}
+		}
+		v.report(s.at(sessionTimeout), fix,
 			"detecting a dead coordinator connection takes %s + %s (%s), and reconnecting up to %s more. By then %s (%s) has expired",
 			keyOf(s.plan, heartbeat), requestTimeout, in(noticed), in(c.ReconnectMax), keyOf(s.plan, sessionTimeout), in(c.SessionTimeout))
 	}

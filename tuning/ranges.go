@@ -47,7 +47,7 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	pause := s.pauseToOutlast(of)
 	silence := pause + f.Plan.Config.HeartbeatInterval
 	if silence > longest && silence < answer.LongestForPauses && !s.causeIsOutage(of) && !s.blames(answer.CrashLoop) {
-		needed := min(answer.Covering(pause, f.Plan.Config.HeartbeatInterval), answer.LongestForPauses)
+		needed := answer.Covering(pause, f.Plan.Config.HeartbeatInterval) // a lower limit would need a second broker restart
 		s.report.Production.AboveLimit = needed
 		if !atLimit {
 			s.report.Warnings = append(s.report.Warnings, "The brokers allow a session timeout of at most "+remedy.Span(longest)+

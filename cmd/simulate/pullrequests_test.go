@@ -259,7 +259,7 @@ func TestTuneNamesTheLimitThatKeepsItFromACure(t *testing.T) {
 	t.Chdir(t.TempDir())
 	pause := eventAt("10m", "pause", `who = "app-2"`, `for = "70s"`)
 	saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false)+"\nconfig.group.protocol = \"consumer\"", pause)
-	wantAll(t, flatOutput("tune", "app.toml", "-q"), "let the brokers allow a session timeout of 1m30s", "group.consumer.max.session.timeout.ms")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "let the brokers allow a session timeout of 2m", "group.consumer.max.session.timeout.ms")
 	migration := eventAt("3m", "rolling-restart", `who = "app"`, `config.group.protocol = "consumer"`)
 	saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), migration+pause)
 	page := flatOutput("tune", "app.toml", "-q")

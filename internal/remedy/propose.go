@@ -450,6 +450,9 @@ func (z *sizer) static() Proposal {
 			p.Cost += " After a crash, they wait up to " + Span(needed) + "."
 		}
 	}
+	if joins := JoinCost(&z.fleet.Plan, needed); joins != "" {
+		p.Cost = strings.TrimPrefix(strings.TrimSuffix(p.Cost, ".")+joins+".", ". ")
+	}
 	p.changes = func(s *scenario.Scenario, fleets []*scenario.Fleet) (all []scenario.Change) {
 		for _, f := range fleets {
 			if f.Static || StaticObstacle(s, f) != "" {
