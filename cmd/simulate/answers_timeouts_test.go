@@ -145,3 +145,40 @@ func TestRunSaysWhyAStallEndsTheSessionOfKafkajs(t *testing.T) {
 
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "sends no heartbeats during a handler")
 }
+
+// A new coordinator starts every session again, so an expiry after its load shows the timeout.
+func TestAnalyzeTakesTheSessionTimeoutFromAFailover(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "brokers.count = 3\n"+underLoad(10), fleetOf("kafkajs", 4, "0s", false),
+		eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "43s"`))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "assumes a 30s session timeout")
+}
+
+func TestAnalyzeClaimsNoDefaultPollIntervalThatItDidNotUse(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(10), fleetOf("java", 4, "0s", false)+"\nconfig.max.poll.interval.ms = 60000",
+		eventAt("1m", "stall", `who = "app-2"`, `for = "70s"`))
+
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "POLL TIMEOUT", "The figure assumes 1 partition per member.")
+}
+
+func TestStaticMembershipStatesTheJoinsThatItsSessionTimeoutFails(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(25), fleetOf("sarama", 5, "0s", false)+"\nconfig.session.timeout.ms = 30000",
+		eventAt("5m", "crash-loop", `who = "app-4"`, `up = "80s"`, `down = "20s"`, `until = "17m"`, `cause = "out-of-memory"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "static membership, 45s session", "then fail after 30s (Net.ReadTimeout)")
+}
+
+func TestLintLeadsWithNoSessionTimeoutThatAFaultOutlasts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(15), fleetOf("java", 4, "0s", false)+"\nconfig.session.timeout.ms = 20000",
+		eventAt("6m", "drop", `who = "app-1"`, `for = "60s"`))
+
+	screen := flatOutput("lint", "app.toml")
+	wantAll(t, screen, "Fix: lower request.timeout.ms.")
+	wantNone(t, screen, "raise the session timeout")
+}

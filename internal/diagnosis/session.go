@@ -8,6 +8,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/answer"
+	"simulate/sim/trace"
 )
 
 // shortestSession is the default of group.min.session.timeout.ms. A shorter silence comes from a gap in the log.
@@ -18,15 +19,15 @@ const shortestSession = 6 * time.Second
 func (d *diagnoser) assumedSession() time.Duration {
 	const tolerance = time.Second
 	least, most := time.Duration(0), time.Duration(math.MaxInt64)
+	for i := range d.Evictions {
+		if e := &d.Evictions[i]; e.Cause == trace.SessionExpired && e.Silent > shortestSession-tolerance {
+			most = min(most, e.Silent)
+		}
+	}
 	for i := range d.Faults {
 		f := &d.Faults[i]
-		if f.Symptom != incident.SymptomExpired || f.At == logs.NoTime || f.Inferred || d.ClientView {
-			continue
-		}
-		if healthy := f.At.Sub(f.Since); f.Since != logs.NoTime && healthy > shortestSession-tolerance {
-			most = min(most, healthy)
-		}
-		if f.Kinds[0] != incident.FaultSlow { // a busy member keeps sending heartbeats while a rebalance waits for it
+		mayBeBusy := f.Kinds[0] == incident.FaultSlow // it then keeps sending heartbeats while a rebalance waits for it
+		if f.Symptom == incident.SymptomExpired && !mayBeBusy && !f.Inferred && !d.ClientView {
 			least = max(least, d.waitForExpiry(f))
 		}
 	}
