@@ -33,7 +33,7 @@ func (f *Fault) expiredAfterPollTimeout() bool {
 // patience returns for how long a member may be busy. kafkajs has no limit but its session timeout.
 func (f *Fault) patience() time.Duration {
 	if f.Library == logs.KafkaJS {
-		return cmp.Or(f.limit, f.behaviour().DefaultSession())
+		return cmp.Or(f.limit, kafka.DefaultSession)
 	}
 	return cmp.Or(f.limit, kafka.DefaultPollInterval)
 }
