@@ -112,6 +112,7 @@ func (d *draft) placeEnd(l, next *life) {
 		a.ends, a.lasts = next.from, s.at(next.from)-a.at-a.delay
 	case transient(kind):
 		a.lasts, a.guessed = s.length+pastLog-a.at, true
+		a.keys = nil // held requests would arrive after the log, and could start a stuck rebalance that it does not show
 	case next != nil && a.do == scenario.Kill && a.at > s.at(next.from)-time.Second:
 		a.at, a.aims = s.at(next.from)-time.Second, -1
 		if seenAlive := l.joins || l.active > 0; seenAlive {

@@ -182,3 +182,21 @@ func TestLintLeadsWithNoSessionTimeoutThatAFaultOutlasts(t *testing.T) {
 	wantAll(t, screen, "Fix: lower request.timeout.ms.")
 	wantNone(t, screen, "raise the session timeout")
 }
+
+// The log ends before the member returns, so no column may count a stuck rebalance at its return.
+func TestAnInventedReturnAddsNoStuckRebalance(t *testing.T) {
+	t.Chdir(t.TempDir())
+	currentRow := regexp.MustCompile(`If pause If network Effect current \S+ ([\d.]+)/\S+ ([\d.]+)/`)
+	for seed := range testenv.Scale(1, 10) {
+		saveLog(t, fmt.Sprintf("seed = %d\n", seed+1)+underLoad(10), fleetOf("librdkafka", 4, "0s", false),
+			eventAt(fmt.Sprintf("%dms", 300_000+700*seed), "kill", `who = "app-2"`))
+
+		screen := screenOf(t, "reproduce", "server.log", "-o", fmt.Sprintf("%d.toml", seed))
+		var pause, network float64
+		if row := currentRow.FindStringSubmatch(screen); row == nil {
+			t.Fatalf("no columns for a pause and network loss in\n%s", screen)
+		} else if _, err := fmt.Sscan(row[1]+" "+row[2], &pause, &network); err != nil || network > 2*pause {
+			t.Errorf("seed %d: network loss costs %v, and a pause %v (%v)", seed+1, network, pause, err)
+		}
+	}
+}
