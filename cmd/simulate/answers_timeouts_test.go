@@ -200,3 +200,12 @@ func TestAnInventedReturnAddsNoStuckRebalance(t *testing.T) {
 		}
 	}
 }
+
+func TestDiffSaysThatDowntimeOmitsTheRetriesOfKafkajs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "brokers.count = 3\n"+underLoad(10), fleetOf("kafkajs", 4, "0s", false),
+		eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "43s"`))
+
+	wantAll(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.config.retries=10"), "Downtime omits that wait")
+	wantNone(t, flatOutput("diff", "app.toml", "--set-b", "session.timeout.ms=45s"), "Downtime omits that wait")
+}

@@ -316,7 +316,20 @@ func restsOn(r *diff.Result) string {
 	if shortensStall(r.A.Input, r.B.Input) {
 		sentences = append(sentences, "B has a shorter stall. If you get that from smaller batches, the same work remains, so the saving is less.")
 	}
+	if retriesLonger(r.A.Input, r.B.Input) {
+		sentences = append(sentences, answer.IdleRetries+".")
+	}
 	return strings.Join(sentences, " ")
+}
+
+// retriesLonger reports whether a kafkajs fleet that meets a broker crash has more retries in B.
+func retriesLonger(a, b *scenario.Scenario) bool {
+	for i := 0; a != nil && b != nil && i < min(len(a.Fleets), len(b.Fleets)); i++ {
+		if was := &a.Fleets[i]; remedy.RunsOutOfRetries(a, was) && b.Fleets[i].Plan.Config.Retries > was.Plan.Config.Retries {
+			return true
+		}
+	}
+	return false
 }
 
 // shortensStall reports whether a scripted stall is shorter in B, which then lacks the rest of its work.
