@@ -209,3 +209,23 @@ func TestDiffSaysThatDowntimeOmitsTheRetriesOfKafkajs(t *testing.T) {
 	wantAll(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.config.retries=10"), "Downtime omits that wait")
 	wantNone(t, flatOutput("diff", "app.toml", "--set-b", "session.timeout.ms=45s"), "Downtime omits that wait")
 }
+
+func TestAScaleUpAfterABrokerRollHasItsOwnTime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var events string
+	for broker := 1; broker <= 3; broker++ {
+		events += eventAt(fmt.Sprintf("%dm", 2+3*broker), "broker-restart", fmt.Sprintf("broker = %d", broker), `down = "40s"`)
+	}
+	saveLog(t, "brokers.count = 3\n"+underLoad(25), fleetOf("kafka-go", 4, "0s", false), events+eventAt("20m", "scale", `who = "app"`, "to = 6"))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "NO PROBLEM FOUND", "cale-up (00:20:00)")
+}
+
+func TestAHarmlessFailoverSaysThatAnUnexplainedLeaveMayBeWorse(t *testing.T) {
+	t.Chdir(t.TempDir())
+	crash := eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, "graceful = false")
+	saveLog(t, "brokers.count = 3\n"+underLoad(25), fleetOf("kafka-python", 5, "0s", false)+"\nconfig.max.poll.interval.ms = 180000",
+		crash+eventAt("14m", "stall", `who = "app-4"`, `for = "6m"`))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "kept its members, but another incident may be worse")
+}

@@ -14,6 +14,7 @@ import (
 	"simulate/internal/rounded"
 	"simulate/internal/stable"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 // Ranked is a group with its worst incident.
@@ -246,6 +247,7 @@ func (d *diagnoser) addLikeRemovals(all []finding.Incident, faults [][]incident.
 
 // timeOf returns when a finding's problem appeared. An episode can begin with a startup long before it.
 func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
+	addsMember := first(d.Rebalances, func(r *incident.Rebalance) bool { return r.Reason == trace.MemberJoined && !r.IsStartup() })
 	switch move := d.fault(incident.SymptomCoordinator); {
 	case d.isLesserSwings(f) && len(d.leaves) > 0:
 		return d.leaves[0].At
@@ -255,6 +257,8 @@ func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
 		return f.At
 	case f.Verdict == finding.CoordinatorLost && move != nil:
 		return move.At
+	case !f.Verdict.Problem() && addsMember != nil: // members can rejoin earlier, after a coordinator move
+		return addsMember.At
 	case len(d.Rebalances) > 1 && d.Rebalances[0].IsStartup():
 		return d.Rebalances[1].At
 	case !f.Verdict.Problem() && hasFirstEpoch(d.Group):

@@ -280,6 +280,8 @@ func limitHeadline(all []finding.Incident) {
 		f := &all[0].Findings[i]
 		lost := strings.TrimSuffix(f.Summary, thenHadNone)
 		switch emptied := f.Summary[len(lost):]; {
+		case i == 0 && f.Unharmed && slices.ContainsFunc(all[1:], unmeasured):
+			f.Summary += ", but another incident may be worse"
 		case !f.CountsLost:
 		case all[0].Count > 1:
 			f.Summary = fmt.Sprintf("had %d such incidents, and %s in the worst%s", all[0].Count, lost, emptied)
