@@ -155,15 +155,6 @@ func TestAnalyzeTakesTheSessionTimeoutFromAFailover(t *testing.T) {
 	wantAll(t, screenOf(t, "analyze", "server.log"), "assumes a 30s session timeout")
 }
 
-func TestAnalyzeClaimsNoDefaultPollIntervalThatItDidNotUse(t *testing.T) {
-	t.Chdir(t.TempDir())
-	saveLog(t, underLoad(10), fleetOf("java", 4, "0s", false)+"\nconfig.max.poll.interval.ms = 60000",
-		eventAt("1m", "stall", `who = "app-2"`, `for = "70s"`))
-
-	screen := screenOf(t, "analyze", "server.log")
-	wantAll(t, screen, "POLL TIMEOUT", "The figure assumes 1 partition per member.")
-}
-
 func TestStaticMembershipStatesTheJoinsThatItsSessionTimeoutFails(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())

@@ -10,7 +10,6 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
-	"simulate/internal/kafka"
 )
 
 // measure estimates the impact of an episode's incidents. A rebalance counts for the incident with the nearest fault.
@@ -113,8 +112,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 				in.Members = append(in.Members, finding.Member{Client: f.Client, At: f.At})
 			}
 			countEviction(in, f, d.lostMembers() > 0 || Awaited(f))
-			soonerThanDefault := f.Since != logs.NoTime && f.At.Sub(f.Since) < kafka.DefaultPollInterval // Harm takes that time
-			needsTimeout := removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged && !soonerThanDefault
+			needsTimeout := removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
 			if lacksSession(f) && f.For == 0 {
 				in.Session = session
 			} else if needsTimeout && f.For == 0 && f.Timeout == 0 {
