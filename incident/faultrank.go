@@ -103,7 +103,12 @@ func sizeDuringWait(rounds []round, f *Fault) int {
 	if i < 1 {
 		return 0
 	}
-	return min(rounds[i-1].Members, rounds[i].Members)
+	size := min(rounds[i-1].Members, rounds[i].Members)
+	// In a deployment with new instance IDs, only the generation before it has no stale member.
+	for i--; f.Detail == DetailRenamed && i > 0 && !rounds[i].IsStartup() && elapsed(rounds[i].Until, rounds[i+1].At) < rolloutStep; i-- {
+		size = min(size, cmp.Or(max(0, rounds[i-1].Members), size))
+	}
+	return size
 }
 
 // emptyAfter returns for how long a group had no members after the rebalance in which a session expired. It returns 0 if they
