@@ -28,7 +28,7 @@ const (
 )
 
 // shortestSession is the default of the brokers' group.min.session.timeout.ms.
-const shortestSession = 6 * time.Second
+const shortestSession = kafka.MinSession
 
 // whileJoining is the reason of a commit that a cooperative member could not send during its rejoin. It keeps its partitions.
 const whileJoining = "joining"

@@ -104,9 +104,17 @@ func sizeDuringWait(rounds []round, f *Fault) int {
 		return 0
 	}
 	size := min(rounds[i-1].Members, rounds[i].Members)
+	if f.Detail != DetailRenamed {
+		return size
+	}
 	// In a deployment with new instance IDs, only the generation before it has no stale member.
-	for i--; f.Detail == DetailRenamed && i > 0 && !rounds[i].IsStartup() && elapsed(rounds[i].Until, rounds[i+1].At) < rolloutStep; i-- {
-		size = min(size, cmp.Or(max(0, rounds[i-1].Members), size))
+	inDeployment := func(n int) bool {
+		return !rounds[n].IsStartup() && elapsed(rounds[n].Until, rounds[n+1].At) < rolloutStep
+	}
+	for n := i - 1; n > 0 && inDeployment(n); n-- {
+		if before := rounds[n-1].Members; before > 0 {
+			size = min(size, before)
+		}
 	}
 	return size
 }

@@ -10,6 +10,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
 	"simulate/internal/faultdetail"
+	"simulate/internal/kafka"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
@@ -302,10 +303,9 @@ func (t *trial) wrongRemovals() int {
 // needsTinyTimeout reports whether a draft assumes a timeout below the shortest session timeout that brokers allow by default.
 // Any leave has the timing of such a timeout.
 func (d *draft) needsTinyTimeout() bool {
-	const shortestAllowed = 6 * time.Second
 	return slices.ContainsFunc(d.fleets, func(f *fleet) bool {
 		return slices.ContainsFunc(f.settings, func(s setting) bool {
-			return (s.key == sessionTimeout || s.key == maxPollInterval) && s.origin == assumed && s.duration() < shortestAllowed
+			return (s.key == sessionTimeout || s.key == maxPollInterval) && s.origin == assumed && s.duration() < kafka.MinSession
 		})
 	})
 }

@@ -8,11 +8,9 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/answer"
+	"simulate/internal/kafka"
 	"simulate/sim/trace"
 )
-
-// shortestSession is the default of group.min.session.timeout.ms. A shorter silence comes from a gap in the log.
-const shortestSession = 6 * time.Second
 
 // assumedSession returns the session timeout of consumers that did not list theirs: the default of their library, unless the
 // times of the expiries rule that out.
@@ -20,7 +18,8 @@ func (d *diagnoser) assumedSession() time.Duration {
 	const tolerance = time.Second
 	least, most := time.Duration(0), time.Duration(math.MaxInt64)
 	for i := range d.Evictions {
-		if e := &d.Evictions[i]; e.Cause == trace.SessionExpired && e.Silent > shortestSession-tolerance {
+		// A silence below the brokers' minimum comes from a gap in the log.
+		if e := &d.Evictions[i]; e.Cause == trace.SessionExpired && e.Silent > kafka.MinSession-tolerance {
 			most = min(most, e.Silent)
 		}
 	}

@@ -9,6 +9,9 @@ const (
 	DefaultPollInterval = 5 * time.Minute
 )
 
+// MinSession is the default of group.min.session.timeout.ms.
+const MinSession = 6 * time.Second
+
 // DefaultRequestTimeout is Java's request.timeout.ms.
 const DefaultRequestTimeout = 30 * time.Second
 
