@@ -3,6 +3,7 @@ package timelinereport
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"simulate/internal/brokerlog"
 	"simulate/internal/phrase"
@@ -18,7 +19,11 @@ func BrokerLog(w io.Writer, r runner.Report) error {
 	if r.Scenario.Kafka == "3" {
 		write = brokerlog.WriteKafka3
 	}
-	if err := write(w, r.Events, r.Scenario.OffsetsPartitions); err != nil || r.Outcome == runner.Finished {
+	var log strings.Builder
+	if err := write(&log, r.Events, r.Scenario.OffsetsPartitions); err != nil {
+		return err
+	}
+	if _, err := frameworkIDs(r.Input, r.Events).WriteString(w, log.String()); err != nil || r.Outcome == runner.Finished {
 		return err
 	}
 	_, err := fmt.Fprintf(w, "# the run was cut short (%v) at %s\n", r.Outcome, phrase.Instant(r.At))
