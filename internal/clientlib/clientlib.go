@@ -100,6 +100,9 @@ func Of(library logs.Library, clientID string) Behaviour {
 	return plain
 }
 
+// IsSinkTask reports whether a client ID is the default of a Connect sink task. A task keeps it on every worker.
+func IsSinkTask(clientID string) bool { return strings.HasPrefix(clientID, "connector-consumer-") }
+
 // OfReason returns the framework that alone gives a reason for a rejoin, or the zero value. It shows a framework behind a
 // custom client ID.
 func OfReason(reason string) Behaviour {

@@ -17,6 +17,35 @@ const (
 	tasksDelay      = 5 * time.Minute // the default of scheduled.rebalance.max.delay.ms
 )
 
+// stoppedTasks counts the sink tasks that shut down. It returns 0 if any other consumer did.
+func (d *diagnoser) stoppedTasks() int {
+	tasks := map[string]bool{}
+	for _, f := range d.leaves {
+		if tasks[f.Client] = true; !clientlib.IsSinkTask(f.Client) {
+			return 0
+		}
+	}
+	return len(tasks)
+}
+
+// onlyMovedTasks reports whether one rolling restart of Connect workers explains the stops of sink tasks. Nearly all tasks
+// then stop, about twice each: when their worker does, and when a worker that returns takes its share.
+func (d *diagnoser) onlyMovedTasks() bool {
+	tasks := d.stoppedTasks()
+	return tasks > 1 && tasks >= d.Members-d.Members/4 && 2*len(d.leaves) <= 5*tasks
+}
+
+// restartedTasks explains sink tasks that keep stopping. Connect starts and stops them, so no autoscaler or probe of theirs does.
+func (d *diagnoser) restartedTasks(c *incident.Cause) finding.Explanation {
+	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: "Sink tasks shut down " + metrics.Times(len(d.leaves)) +
+		". Connect stops a task when a worker leaves or joins, when its connector changes, and when it fails."}
+	offer(&e, "worker restarts", "the workers' group rebalances at the same times", d.client.fixes(answer.FindRestarts))
+	e.Candidates = append(e.Candidates,
+		finding.Candidate{Cause: "failed tasks", Check: "GET /connectors/NAME/status; automatic restarts"},
+		finding.Candidate{Cause: "connector changes", Check: `"Connector NAME config updated" in a worker's log`})
+	return e
+}
+
 func (d *diagnoser) tasksOfStoppedWorker() findings { return d.delayedTasks(d.leaves) }
 
 func (d *diagnoser) tasksOfEvictedWorker() findings { return d.delayedTasks(d.faultsThat(removal)) }

@@ -236,7 +236,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		d.leaves = d.stops
 	}
 	d.restartLoop, d.gap = d.keepsRestarting(), d.emptyGap()
-	if !d.onlyVisitorLeft() { // it changes the size too
+	if !d.onlyVisitorLeft() && d.stoppedTasks() == 0 { // a visitor and a lost Connect worker change the size too
 		d.swings = swings(g)
 	}
 	if d.shrunk = d.notReplaced(); !d.restartLoop {

@@ -121,7 +121,9 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Cause += " A consumer that returns after an earlier eviction looks the same."
 	}
 	isRestart := e.Name == incident.Restarts.String()
-	if stopped > 0 && newcomers != nil && !isRestart {
+	if d.onlyMovedTasks() {
+		e.Cause += " A restart of Connect workers moves each sink task about twice."
+	} else if stopped > 0 && newcomers != nil && !isRestart {
 		e.Cause += " Otherwise, check for failed liveness probes and evicted pods."
 	} else if stopped > 0 && !isRestart && !endsEmpty(d.Group) && !d.ClientView {
 		// A broker logs nothing about a consumer that fails before it joins.

@@ -22,6 +22,8 @@ func (d *diagnoser) keepsRestarting() bool {
 	byName, byMember := d.repeatsByName(), d.repeatsByMember()
 	again := max(byName.stops, byMember.stops)
 	switch {
+	case d.onlyMovedTasks():
+		return false
 	case byName.thrice || byMember.thrice:
 		return true
 	case d.ClientView:

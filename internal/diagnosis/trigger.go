@@ -33,6 +33,8 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
 	case c.Kind == incident.SlowRejoin: // its fault has the candidates
 		return d.explain(d.fault(incident.SymptomNotRejoined), c, true)
+	case isChange(c.Kind) && d.stoppedTasks() > 0 && len(d.stops) == len(d.leaves):
+		return d.restartedTasks(c)
 	case isChange(c.Kind) && len(created) > 2 && 2*len(created) > c.Rebalances:
 		return d.recreating(c, created)
 	case c.Kind == incident.NewMembers && d.ClientView && restart != nil:

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// saveSinkLog saves the broker log of Connect workers and of the tasks of one sink connector.
+func saveSinkLog(t *testing.T, workers, tasks int, events string) {
+	t.Helper()
+	head := fmt.Sprintf("duration = \"70m\"\ntopic = [{ name = \"t\", partitions = %d }, { name = \"orders\", partitions = 12 }]", tasks)
+	sink := "[[fleet]]\nname = \"sink\"\ntasks-of = \"t\"\ntopics = [\"orders\"]\n"
+	saveLog(t, head, fleetOf("connect", workers, "0s", false), sink+events)
+}
+
+func TestOurBrokerLogRevealsTheFramework(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, kafka := range []string{"3", "4"} {
+		for client, want := range map[string]string{
+			"streams": "app-2-StreamThread-1-consumer-", "connect": "connect-app-2:8083-", "java": " app-2-",
+		} {
+			saveLog(t, fmt.Sprintf("kafka = %q\n", kafka)+twelveMinutes, fleetOf(client, 3, "0s", false), eventAt("3m", "kill", `who = "app-2"`))
+			log, err := os.ReadFile("server.log")
+			if err != nil {
+				t.Fatal(err)
+			}
+			hasProcessName := regexp.MustCompile(`[ (\[']app-\d-[0-9a-f]{8}-`).Match(log)
+			if !strings.Contains(string(log), want) || hasProcessName != (client == "java") {
+				t.Errorf("Kafka %s, %s: want only IDs like %q in\n%s", kafka, client, want, log)
+			}
+			if _, scenario := reproduced(t); client != "java" && !strings.Contains(scenario, fmt.Sprintf("client = %q", client)) {
+				t.Errorf("Kafka %s: reproduce does not simulate %s:\n%s", kafka, client, scenario)
+			}
+		}
+	}
+}
+
+func TestARestartOfConnectWorkersIsNoProblemOfTheirSinkTasks(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 98))
+	for range testenv.Scale(3, 30) {
+		workers, tasks := 2+draw.IntN(4), 4+draw.IntN(9)
+		times := fmt.Sprintf("down = \"%ds\"\ngap = \"%ds\"", 10+draw.IntN(50), 30+draw.IntN(200))
+		saveSinkLog(t, workers, tasks, eventAt("8m", "rolling-restart", `who = "app"`, times))
+
+		if screen := screenOf(t, "analyze", "server.log", "--group", "sink"); !strings.HasPrefix(screen, "NO PROBLEM FOUND") {
+			t.Errorf("%d workers, %d tasks, %s: %s", workers, tasks, times, screen)
+		}
+	}
+}
+
+func TestSinkTasksThatKeepStoppingPointToTheirWorkers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 99))
+	for range testenv.Scale(3, 30) {
+		workers, down := 2+draw.IntN(4), 10+draw.IntN(50)
+		times := fmt.Sprintf("down = \"%ds\"\nevery = \"%ds\"\ntimes = 8", down, down+60+draw.IntN(350))
+		saveSinkLog(t, workers, workers+1+draw.IntN(7), eventAt("8m", "restart", `who = "app-2"`, times))
+
+		screen := screenOf(t, "analyze", "server.log", "--group", "sink")
+		wantAll(t, screen, "FREQUENT REBALANCES", "the workers' group rebalances at the same times")
+		wantNone(t, screen, "autoscal", "readiness")
+	}
+}
