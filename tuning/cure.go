@@ -217,14 +217,16 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || remedy.HasRates(now, s.group()) {
 		return false
 	}
-	waitsForService := curesScript && s.hasServiceOutage(now) && s.toleratesLongerStall(now, to.cell.Loaded.Scenario)
-	if curesScript && s.causeHoldsRebalance(now) || s.causeIsOutage(now) || waitsForService {
+	waitsLonger := s.toleratesLongerStall(now, to.cell.Loaded.Scenario)
+	// A cure for the evictions of another fault does not prolong that rebalance.
+	waitsForCause := s.causeHoldsRebalance(now) && (waitsLonger || s.cause.Blame.HealthyEvictions > 0)
+	if curesScript && (waitsForCause || waitsLonger && s.hasServiceOutage(now)) || s.causeIsOutage(now) {
 		return true
 	}
 	runs := func(c safety.Check) []impact.Impact { return safety.Impacts(s.faults.Sample(ctx, c.Fault, c.Runs)) }
 	after := runs(s.checks(to)[i])
 	effect := impact.Judge(runs(s.checks(s.beforeLongerSession(from, to))[i]), after, safety.Partitions(now, s.group()))
-	if s.cause != nil && s.cause.Blame.BlockingStall() && s.toleratesLongerStall(now, to.cell.Loaded.Scenario) {
+	if s.cause != nil && s.cause.Blame.BlockingStall() && waitsLonger {
 		return effect != answer.Helps || impact.Stuck.Mean(after) > 0 // unless only the evictions started those rebalances
 	}
 	return effect == answer.Harmful || loops && effect == answer.TradeOff

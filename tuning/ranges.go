@@ -40,20 +40,7 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	}
 	shortest, longest := s.sessionBounds()
 	atLimit, survived := f.Plan.Config.SessionTimeout == longest, s.report.Production.Chosen.Pause
-	if atLimit && (x.Pause > survived || best != s.present && answer.WithMargin(x.Pause) > survived) {
-		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
-			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
-	}
-	pause := s.pauseToOutlast(of)
-	silence := pause + f.Plan.Config.HeartbeatInterval
-	if silence > longest && silence < answer.LongestForPauses && !s.causeIsOutage(of) && !s.blames(answer.CrashLoop) {
-		needed := answer.Covering(pause, f.Plan.Config.HeartbeatInterval) // a lower limit would need a second broker restart
-		s.report.Production.AboveLimit = needed
-		if !atLimit {
-			s.report.Warnings = append(s.report.Warnings, "The brokers allow a session timeout of at most "+remedy.Span(longest)+
-				". To outlast the pause, raise "+s.sessionLimitKey()+" on them, and use "+remedy.Span(needed)+".")
-		}
-	}
+	s.warnOfBrokerLimit(best, longest)
 	if needed := answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval); remedy.AcceptedSession(f, needed) < needed &&
 		needed <= answer.LongestForPauses {
 		s.report.Warnings = append(s.report.Warnings, "The client refuses a session timeout of "+remedy.Span(needed)+
@@ -80,6 +67,28 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 			"The longest in the scenario takes "+remedy.Span(x.Restart.Round(time.Second))+".")
 	}
 	return ranges
+}
+
+// warnOfBrokerLimit asks for a higher limit on the session timeout, if a fault needs one and is short enough to wait out.
+func (s *Search) warnOfBrokerLimit(best *candidate, limit time.Duration) {
+	of, a := best.cell.Loaded.Scenario, s.report.Production
+	c, pause := &s.blamedFleet(of).Plan.Config, s.pauseToOutlast(of)
+	silence := pause + c.HeartbeatInterval
+	if silence >= answer.LongestForPauses || s.causeIsOutage(of) || s.blames(answer.CrashLoop) {
+		return
+	}
+	needed := answer.Covering(pause, c.HeartbeatInterval) // a lower limit would need a second broker restart
+	if silence > limit {
+		a.AboveLimit = needed
+	}
+	lacksMargin := pause > a.Chosen.Pause || best != s.present && answer.WithMargin(pause) > a.Chosen.Pause
+	if c.SessionTimeout == limit && lacksMargin {
+		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
+			"Raise their limit to use "+remedy.Span(needed)+".")
+	} else if silence > limit {
+		s.report.Warnings = append(s.report.Warnings, "The brokers allow a session timeout of at most "+remedy.Span(limit)+
+			". To outlast the pause, raise "+s.sessionLimitKey()+" on them, and use "+remedy.Span(needed)+".")
+	}
 }
 
 // longestSafeSession returns the longest session timeout that evicts no more healthy members in the scenario than the chosen one.

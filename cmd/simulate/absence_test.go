@@ -182,7 +182,7 @@ func TestAnswersAboutALongRun(t *testing.T) {
 		},
 		{"a hang is not prolonged", java, eventAt("1h", "stall", `who = "app-2"`, `for = "12m"`), "run", `Next: simulate run`},
 		{"times keep their seconds", java, kills, "run", `evicted app-\d at \dh\d\dm\d\ds`},
-		{"a run is no day", java, kills, "tune", `add --set event.1.per-day=12\..*Downtime per partition in one run`},
+		{"a run is no day", java, kills, "tune", `add --set event.1.per-day=12\..*Downtime per partition in an average run`},
 		{"a rate gives a day", java, kills + "per-day = 12", "tune", `Downtime per partition a day`},
 	} {
 		saveLog(t, tenHours, c.fleet, c.events)

@@ -113,7 +113,7 @@ func TestAnotherGroupDoesNotChangeTheAnswer(t *testing.T) {
 		alone := screenOf(t, "tune", "app.toml")
 		saveApp(t, twelveMinutes, "count = 4", event+other)
 		screen := screenOf(t, "tune", "app.toml")
-		wantAll(t, screen, alone[:strings.IndexAny(alone, ",:")], "Cause", "in one run")
+		wantAll(t, screen, alone[:strings.IndexAny(alone, ",:")], "Cause", "in an average run")
 		wantNone(t, screen, "(10s)")
 	}
 }

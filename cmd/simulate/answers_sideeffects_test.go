@@ -145,7 +145,7 @@ func TestAddedPartitionsCountInTheDowntimePerPartition(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(25), fleetOf("kafka-go", 4, "0s", false), eventAt("5m", "partitions", `topic = "t"`, "count = 24"))
-	if screen := screenOf(t, "tune", "app.toml"); !regexp.MustCompile(`in one run (9m5|10m0)`).MatchString(screen) {
+	if screen := screenOf(t, "tune", "app.toml"); !regexp.MustCompile(`in an average run (9m5|10m0)`).MatchString(screen) {
 		t.Errorf("half of the partitions wait 20m, so want about 10m in\n%s", screen)
 	}
 }

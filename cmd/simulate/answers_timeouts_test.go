@@ -220,3 +220,46 @@ func TestAHarmlessFailoverSaysThatAnUnexplainedLeaveMayBeWorse(t *testing.T) {
 
 	wantAll(t, screenOf(t, "analyze", "server.log"), "kept its members, but another incident may be worse")
 }
+
+// The group waits for a slow callback whatever the session timeout is, so that callback is no reason to keep evicting.
+func TestTuneCuresPausesBesideASlowCallback(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"java", "spring", "librdkafka"} {
+		saveApp(t, underLoad(20), fleetOf(client, 4, "0s", false)+"\nconfig.session.timeout.ms = 20000",
+			eventAt("4m", "pause", `who = "app-1"`, `for = "30s"`, `every = "4m"`, "times = 2")+
+				eventAt("13m", "slow-revoke", `who = "app-3"`, `for = "100s"`)+eventAt("14m", "scale", `who = "app"`, "to = 5"))
+
+		screen := screenOf(t, "tune", "app.toml")
+		wantAll(t, screen, "Slow callback", "session.timeout.ms=60000")
+		wantNone(t, screen, "was rejected")
+	}
+}
+
+func TestTuneAsksForNoBrokerLimitToWaitOutAnOutage(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	const atLimit = "\nconfig.group.protocol = \"consumer\"\nconfig.consumer.session.timeout.ms = 60000"
+	for _, c := range []struct {
+		do, length string
+		asks       bool
+	}{{"drop", "80s", false}, {"drop", "4m", false}, {"pause", "4m", false}, {"pause", "70s", true}} {
+		saveApp(t, underLoad(20), fleetOf("librdkafka", 4, "0s", false)+atLimit, eventAt("8m", c.do, `who = "app-2"`, `for = "`+c.length+`"`))
+
+		if screen := screenOf(t, "tune", "app.toml", "--verbose"); strings.Contains(screen, "Raise their limit") != c.asks {
+			t.Errorf("%s of %s: %s", c.do, c.length, screen)
+		}
+	}
+}
+
+// Downtime does not show failed commits, so no other symptom may hide them.
+func TestRunAlwaysSaysThatCommitsFailed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range testenv.Sample([]string{"franz-go", "java", "librdkafka", "sarama", "kafkajs"}) {
+		for _, other := range []string{"", eventAt("6m30s", "scale", `who = "app"`, "to = 5")} {
+			saveApp(t, underLoad(15), fleetOf(client, 4, "0s", false), eventAt("6m", "slow-append", `append = "8s"`, `for = "4m"`)+other)
+
+			wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "could not commit offsets for 4m00s")
+		}
+	}
+}

@@ -132,6 +132,8 @@ func returnsAtOnce(a *safety.Assessment) bool {
 	return restartsInTime && a.Cause.Blame.Fault == answer.Crash && !a.HasUntestedLongSession()
 }
 
+func tryFirst(a *safety.Assessment) string { return `try "` + textfmt.Clean(a.Better.Name) + `" first` }
+
 // aboutTimeouts says what timeouts can do for a cause that needs another fix.
 func aboutTimeouts(a *safety.Assessment) string {
 	if a.Better != nil && a.Better.ID == answer.LowerPoll {
@@ -175,9 +177,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case t.Margin != nil && t.Margin.Evicts && a.AboveLimit > 0 && outranksEvictions(a):
 		f.Title, f.Summary = fixCause, "no timeout helps with it; another fault evicts healthy consumers"
 	case t.Margin != nil && t.Margin.Evicts && a.Better != nil && a.Cause.Blame.HealthyEvictions == 0:
-		f.Title, f.Summary = fixCause, "start with the Try option; another fault evicts healthy consumers"
+		f.Title, f.Summary = fixCause, tryFirst(a)+"; another fault evicts healthy consumers"
 		if a.Cause.Besides == "" { // the search varies the timing
-			f.Summary = "start with the Try option; some runs also evict healthy consumers"
+			f.Summary = tryFirst(a) + "; some runs also evict healthy consumers"
 		}
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
@@ -204,7 +206,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Summary = "a restart outlasts the session timeout, but " + noChange + " helps enough"
 	case a.Better != nil:
 		if f.Summary = aboutTimeouts(a); a.Cause.Blame.Stale && mayShortenSession(a) {
-			f.Summary = "start with the Try option; " + measurePauses
+			f.Summary = tryFirst(a) + "; " + measurePauses
 		}
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && mayShortenSession(a):
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
@@ -244,9 +246,9 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 	case a.CushionsLoop():
 		return "stop the " + a.Cause.OtherLoop + ", then tune again; static membership may then be needless"
 	case a.Better != nil && (a.Better.Complements || len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor)):
-		return "start with the Try option, then tune again; it does not replace the change below"
+		return tryFirst(a) + "; the settings below are needed too"
 	case a.Better != nil:
-		return "start with the Try option, then tune again; it can make the change below needless"
+		return tryFirst(a) + "; the settings below may then be needless"
 	case a.Problem != "":
 		return a.Problem + ". The change below does not end that"
 	case a.Cause != nil && a.Cause.Blame.Fault == answer.DuplicateID && a.Applies(answer.Dynamic): // no ID is left to share

@@ -166,7 +166,7 @@ func Period(rated bool) string {
 	if rated {
 		return "a day"
 	}
-	return "in one run"
+	return "in an average run"
 }
 
 // Unit follows an amount of downtime.

@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,9 +53,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	} else {
 		symptoms = append(symptoms, errors...)
 	}
-	if len(symptoms) == 0 {
-		symptoms = found(cmp.Or(g.commitsFailed(fault), g.overran(fault)))
-	} else if len(fault.Removals) == 0 && !g.repeatsBatches(fault) { // otherwise a symptom has the poll timeouts already
+	symptoms = append(symptoms, found(g.commitsFailed(fault))...)
+	if len(symptoms) == 0 || len(fault.Removals) == 0 && !g.repeatsBatches(fault) { // otherwise a symptom has the poll timeouts already
 		symptoms = append(symptoms, found(g.overran(fault))...)
 	}
 	if len(symptoms) == 0 {
