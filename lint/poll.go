@@ -400,18 +400,19 @@ func handlerLongerThanSession(v *view) {
 			v.silentHandler(s, s.at(sessionTimeout), what, d, true)
 		}
 		if profileOf(s.plan).CallbackSilent {
-			v.silentCallback(s, "on-revoke", s.plan.OnRevoke)
-			v.silentCallback(s, "on-assign", s.plan.OnAssign)
+			v.silentCallback(s, s.at(sessionTimeout), "on-revoke", s.plan.OnRevoke)
+			v.silentCallback(s, s.at(sessionTimeout), "on-assign", s.plan.OnAssign)
 		}
 	}
 	for i := range v.Events {
 		e := &v.Events[i]
-		if !v.transientStall(e) {
-			continue
-		}
 		for _, at := range v.fleetsOf(e.Who) {
-			if s := v.setupOf(at); profileOf(s.plan).HandlerSilent && profileOf(s.plan).Handler { // without one, the application awaits something else
+			s := v.setupOf(at)
+			switch p := profileOf(s.plan); {
+			case v.transientStall(e) && p.HandlerSilent && p.Handler: // without one, the application awaits something else
 				v.silentHandler(s, eventKey(i, "for"), thisStall, e.For, v.isolated(e))
+			case e.Do == scenario.SlowRevoke && p.CallbackSilent:
+				v.silentCallback(s, eventKey(i, "for"), thisCallback, e.For)
 			}
 		}
 	}
@@ -437,16 +438,22 @@ func (v *view) silentHandler(s setup, path, what string, d random.Distribution, 
 		lasts(what, d), s.plan.Client, sessionTimeout, in(c.SessionTimeout))
 }
 
+const thisCallback = "this callback"
+
 // silentCallback reports a rebalance callback that keeps its client from sending heartbeats for a session timeout.
-func (v *view) silentCallback(s setup, what string, d random.Distribution) {
+func (v *view) silentCallback(s setup, path, what string, d random.Distribution) {
 	c, need := s.plan.Config, rare(d)
 	if need < c.SessionTimeout {
 		return
 	}
 	enough := v.sessionFor(s.plan, need+c.HeartbeatInterval)
-	v.report(s.at(sessionTimeout), v.longerSession(s.plan, s.advise(answer.ShortenCallback)+", or raise the session timeout", s.to+sessionTimeout, enough),
-		"%s, and %s sends no heartbeats until the callback returns. The member is evicted after %s (%s) in every rebalance",
-		lasts(what, d), s.plan.Client, sessionTimeout, in(c.SessionTimeout))
+	fix := v.longerSession(s.plan, s.advise(answer.ShortenCallback)+", or raise the session timeout", s.to+sessionTimeout, enough)
+	when := " in every rebalance"
+	if what == thisCallback { // with a longer session timeout, the whole group would wait for it
+		fix, when = cure{instead: s.advise(answer.ShortenCallback)}, ""
+	}
+	v.report(path, fix, "%s, and %s sends no heartbeats until the callback returns. The member is evicted after %s (%s)%s",
+		lasts(what, d), s.plan.Client, sessionTimeout, in(c.SessionTimeout), when)
 }
 
 func joinDeadline(v *view) {
