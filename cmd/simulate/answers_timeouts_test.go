@@ -263,3 +263,19 @@ func TestRunAlwaysSaysThatCommitsFailed(t *testing.T) {
 		}
 	}
 }
+
+// The broker logs the return of a static member after its poll timeout like a restart, whatever the poll interval is.
+func TestReproduceTestsSlowProcessingIfStaticMembersKeepReturning(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, interval := range []int{60, 120, 200} {
+		saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"5/s\", backlog = 20000 }]",
+			fleetOf("java", 4, "0s", true)+fmt.Sprintf("\nper-record = \"%dms\"\nconfig = { max.poll.interval.ms = %d, "+
+				"auto.offset.reset = \"earliest\", enable.auto.commit = false }", 2*(interval+25), 1000*interval), "")
+
+		screen := screenOf(t, "reproduce", "server.log", "-o", t.TempDir()+"/out.toml")
+		headline, _, _ := strings.Cut(screen, "Cause")
+		wantAll(t, headline, "slow processing")
+		wantNone(t, screen, "No consumer setting", "(not tested)")
+	}
+}

@@ -78,7 +78,7 @@ func untested(r *reproduce.Reproduction) string {
 	if len(r.Hypotheses) == 1 && repair(r, headlineFault(r)) != "" {
 		return noSetting + repair(r, headlineFault(r)) + "."
 	}
-	return "No consumer setting applies to this incident and client."
+	return "No consumer setting applies to the simulated faults and this client."
 }
 
 // missesLikeliest reports whether the only fixes are for another candidate than the first, and its run is no evidence.
