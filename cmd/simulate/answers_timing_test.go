@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -153,6 +154,14 @@ func TestTwoBurstsOfExpiriesAreToldApart(t *testing.T) {
 	wantAll(t, screen, "app-1", "so its cause may differ")
 	wantNone(t, screen, "4 sessions expired")
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "so its cause may differ")
+
+	// Without a client.id, Streams puts a UUID into each name.
+	editLog(t, func(log string) string {
+		return regexp.MustCompile(`app-(\d)-Stream`).ReplaceAllString(log, "app-f8a8851$1-6c57-44bc-a92e-6b951cce9c77-Stream")
+	})
+	wantAll(t, screenOf(t, "analyze", "server.log"), "so its cause may differ")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "uuid.toml"), "app-f8a88511-StreamThread-1-consumer was evicted",
+		"so its cause may differ")
 }
 
 // A pod that is replaced during a stuck rebalance leaves a stale member, whose successor has joined already.

@@ -435,7 +435,7 @@ config = { session.timeout.ms = 90000, rebalance.timeout.ms = 300000 }`,
 			"no follow-up of a prevented eviction", `topic = [{ name = "t", partitions = 16, rate = "200/s" }]
 fleet = [{ name = "app", client = "streams", topics = ["t"], count = 4, per-record = "3ms", start.every = "370ms" }]
 event = [{ at = "10m15s", do = "pause", who = "app-3", for = "70s" }]`,
-			strings.Clone, "reproduce", `A\) longer session timeout +[\d.]+/0/1 .*or A \(trade-off\)`,
+			strings.Clone, "reproduce", `A\) longer session timeout [\d./]+ [\d.]+/0/1 .*or A \(trade-off\)`,
 		},
 		{"a blocked call", hangInScaleUp, strings.Clone, "reproduce", `Check .* blocked call.* A\) cooperative-sticky.*Try A.*Next: .*cooperative-sticky$`},
 		{

@@ -41,8 +41,12 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	if d.expiredSinceMigration(f) {
 		e.Cause = AsSecondSentence(e.Cause, sinceMigration)
 	}
-	if e.Rank > 0 {
-		e.Cause = strings.TrimSpace(e.Cause + " " + UnlikeReturn(d.faults[e.Rank-1], f))
+	if e.Rank > 0 { // it follows the eviction and the member's return, before any detail that a full screen omits
+		eviction, rest, _ := strings.Cut(e.Cause, ". ")
+		if rest != "" {
+			eviction += "."
+		}
+		e.Cause = strings.TrimSpace(eviction + " " + AsSecondSentence(rest, UnlikeReturn(d.faults[e.Rank-1], f)))
 	}
 	return e
 }

@@ -198,7 +198,7 @@ func memberName(id wire.MemberID) string {
 	if name, uuid, ok := cutUUID(string(id)); ok && strings.Count(name, "-") < inside {
 		return textfmt.Short(name + uuid[:first])
 	}
-	return textfmt.Short(anyUUID.ReplaceAllString(string(id), "$1"))
+	return textfmt.Short(textfmt.ShortUUIDs(string(id), ""))
 }
 
 func memberNames(list []wire.MemberID) []string {

@@ -196,7 +196,6 @@ var (
 	logger   = regexp.MustCompile(` \((?:kafka|org\.apache\.kafka)\.[\w.$:]+(?:\).*)?$`)
 	// The packages of an exception would fill a short quote.
 	packages = regexp.MustCompile(`^(?:Exception in thread "main" )?(?:Caused by: )?(?:[a-z]\w*\.)+(\w+(?:Exception|Error): )`)
-	anyUUID  = regexp.MustCompile(`([0-9a-f]{8})-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
 )
 
 // spoken returns what a line says: without its envelope where that is Kafka's, and with short ids.
@@ -209,7 +208,7 @@ func spoken(line string) string {
 	line = stamped.ReplaceAllString(line, "")
 	line = spring.ReplaceAllString(line, "")
 	line = packages.ReplaceAllString(logger.ReplaceAllString(line, ""), "$1")
-	return strings.Join(strings.Fields(anyUUID.ReplaceAllString(line, "$1…")), " ")
+	return strings.Join(strings.Fields(textfmt.ShortUUIDs(line, "…")), " ")
 }
 
 // truncated cuts the end off a long text.

@@ -144,7 +144,7 @@ func headline(g *incident.Group, f *finding.Finding) string {
 }
 
 // shortIDs cleans a sentence that contains names from a log, and shortens its UUIDs.
-func shortIDs(text string) string { return anyUUID.ReplaceAllString(textfmt.Clean(text), "$1") }
+func shortIDs(text string) string { return textfmt.ShortUUIDs(textfmt.Clean(text), "") }
 
 // Class returns the CSS class of the verdict.
 func (s summary) Class() string {

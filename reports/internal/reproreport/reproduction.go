@@ -31,8 +31,11 @@ const screen, mostLines = 26, 28
 // rooms are tried in order until the report fits the screen. Other fixes give way before the advised one's warnings.
 var rooms = []room{
 	{2, 400, 5, 4, 3, 3}, {1, 400, 4, 4, 1, 3}, {1, 300, 3, 4, 0, 2}, {1, 300, 2, 3, 0, 2}, {1, 300, 3, 4, 0, 1},
-	{1, 300, 2, 3, 0, 1}, {1, 200, 2, 2, 0, 0}, {1, 130, 1, 1, 0, 0},
+	{1, 300, 2, 3, 0, 1}, lastFull, {1, 200, 1, 1, 0, 0}, {1, 130, 1, 1, 0, 0},
 }
+
+// lastFull is the smallest room that is not terse.
+var lastFull = room{1, 200, 2, 2, 0, 0}
 
 var unlimited = room{math.MaxInt, 400, math.MaxInt, math.MaxInt, math.MaxInt, math.MaxInt}
 
@@ -46,7 +49,7 @@ type page struct {
 	markdown *cifmt.Markdown // if set, labelled texts and tables go here instead
 }
 
-func (p *page) terse() bool { return p.room == rooms[len(rooms)-1] }
+func (p *page) terse() bool { return p.notes < lastFull.notes }
 
 // Text writes the verdict, the cause and the fixes, on one screen of 80 columns. If verbose is set, it writes all
 // fixes, settings and differences.
@@ -56,10 +59,10 @@ func Text(w io.Writer, r reproduce.Reproduction, a answer.Incident, verbose bool
 		tried = []room{unlimited}
 	}
 	var p *page
-	for i, room := range tried {
+	for _, room := range tried {
 		p = &page{All: verbose, room: room, r: &r, a: a}
 		p.write()
-		if lines := bytes.Count(p.Bytes(), []byte("\n")); lines <= screen || i == len(tried)-2 && lines <= mostLines {
+		if lines := bytes.Count(p.Bytes(), []byte("\n")); lines <= screen || room.characters == lastFull.characters && lines <= mostLines {
 			break
 		}
 	}
@@ -176,6 +179,7 @@ func headline(r *reproduce.Reproduction, a *answer.Incident) string {
 
 // sentences returns as many whole sentences of a text as there is room for, and at least one.
 func (p *page) sentences(text string) string {
+	text = textfmt.ShortUUIDs(text, "")
 	for len(text) > p.characters && strings.Contains(text, ". ") {
 		text = text[:strings.LastIndex(text, ". ")+1]
 	}
@@ -272,6 +276,11 @@ func settingText(setting string) string {
 	return key + "=" + textfmt.Short(value)
 }
 
+// isDecisive reports whether a setting stays in the report when the screen is full.
+func isDecisive(key string) bool {
+	return key == "client" || strings.Contains(key, "timeout") || strings.Contains(key, "poll")
+}
+
 // assumed names the client settings that no log line or flag states.
 func (p *page) assumed() {
 	var assumed, derived []string
@@ -282,7 +291,7 @@ func (p *page) assumed() {
 		if s.Fleet != "" && slices.ContainsFunc(p.r.Settings, differs) {
 			text += " for " + textfmt.Short(s.Fleet)
 		}
-		decides := s.Key == "client" || strings.Contains(s.Key, "timeout") || strings.Contains(s.Key, "poll")
+		decides := isDecisive(s.Key)
 		switch {
 		case s.Key == "partitions" && len(p.r.Current) > 0: // only the table of fixes depends on it
 			assumed = append(assumed, s.Value+" partitions")
@@ -314,7 +323,7 @@ func (p *page) assumed() {
 	}
 	text := strings.Join(append(assumed, load), ", ")
 	if p.a.NamesHypotheses {
-		text += otherAssumptions(p.r)
+		text += p.otherAssumptions()
 	}
 	if derived != nil {
 		text += " Inferred: " + strings.Join(derived, ", ") + "."
@@ -326,19 +335,22 @@ func (p *page) assumed() {
 }
 
 // otherAssumptions lists the settings that the other columns of the fix table rest on.
-func otherAssumptions(r *reproduce.Reproduction) string {
-	text, faults := "", []string{}
-	for i, h := range r.Hypotheses {
-		if len(h.Assumes) == 0 {
+func (p *page) otherAssumptions() (text string) {
+	shown := make([][]string, len(p.r.Hypotheses)+1)
+	for i, h := range p.r.Hypotheses {
+		for _, setting := range h.Assumes {
+			if key, _, _ := strings.Cut(setting, "="); isDecisive(key) || p.extras >= 2 {
+				shown[i] = append(shown[i], settingText(setting))
+			}
+		}
+	}
+	var faults []string
+	for i, h := range p.r.Hypotheses {
+		if len(shown[i]) == 0 {
 			continue
 		}
-		faults = append(faults, string(h.Fault))
-		if i+1 == len(r.Hypotheses) || !slices.Equal(h.Assumes, r.Hypotheses[i+1].Assumes) {
-			settings := make([]string, len(h.Assumes))
-			for n, setting := range h.Assumes {
-				settings[n] = settingText(setting)
-			}
-			text += " If " + strings.Join(faults, " or ") + ": " + strings.Join(settings, ", ") + "."
+		if faults = append(faults, string(h.Fault)); !slices.Equal(shown[i], shown[i+1]) {
+			text += " If " + strings.Join(faults, " or ") + ": " + strings.Join(shown[i], ", ") + "."
 			faults = nil
 		}
 	}
