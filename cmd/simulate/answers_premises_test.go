@@ -217,7 +217,7 @@ func TestRecordsThatAreDeliveredAgainAreNoGain(t *testing.T) {
 			fleetOf("java-3.9", size, "5s", false)+"\nper-record = \"5ms\"\npod.kind = \"statefulset\"\nconfig.max.poll.interval.ms = 600000",
 			eventAt("9m", "stall", `who = "app-2"`, `for = "20m"`)+eventAt("10m", "rollout", `who = "app"`, `kind = "statefulset"`))
 		screen := screenOf(t, "run", "app.toml")
-		wantAll(t, screen, "No gain: cooperative-sticky")
+		wantAll(t, screen, "no gain", "Nearly all records that it consumes sooner are delivered again")
 		wantNone(t, screen, "CooperativeStickyAssignor")
 	}
 }

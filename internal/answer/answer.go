@@ -215,7 +215,7 @@ func (g *Group) Purpose(id FixID, fault Fault) string {
 // Option is how a simulated option relates to the verdict.
 type Option struct {
 	OtherFault bool // it does not act on the verdict's fault
-	HiddenHarm bool // it is harmful although its figures are no worse, so the report has to say why
+	HiddenHarm bool // its figures omit a harm that decides its effect, so the report has to name it
 	Tempting   bool // it leaves much less downtime than the advice, so the report has to name it, or say why it is not advised
 	Rival      bool // it gains more against another fault than the advice does, so the report has to show it
 

@@ -29,3 +29,13 @@ func GainsByPlacement(before, after *scenario.Scenario, group string, was, will 
 	saved := impact.MeanPerPartition(was, partitions) - impact.MeanPerPartition(will, partitions)
 	return reassigns && !Shortens(before, after) && saved > 2*impact.Rebalancing.Mean(was)
 }
+
+// RedeliversItsGain reports whether nearly all records that arrive in the downtime which a change saves are delivered twice.
+func RedeliversItsGain(s *scenario.Scenario, group string, was, will []impact.Impact, partitions int) bool {
+	const nearlyAll = 0.8
+	downtime := impact.Between(was, will)(impact.Downtime(partitions))
+	perSecond, _ := remedy.Traffic(s, group)
+	saved := (downtime.Before - downtime.After) * perSecond / float64(max(1, partitions))
+	again := float64(impact.AddedRedeliveries(was, will))
+	return downtime.Trend < 0 && saved > 0 && again >= nearlyAll*saved && impact.Trend(was, will, impact.PeakLag) >= 0
+}

@@ -151,7 +151,8 @@ func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, gro
 			a, b = a.Fresh(), b.Fresh()
 		}
 		was, will := r.Sample(ctx, a, n), r.Sample(ctx, b, n)
-		if GainsByPlacement(a.Scenario, b.Scenario, group, Impacts(was), Impacts(will), int(partitions)) {
+		if GainsByPlacement(a.Scenario, b.Scenario, group, Impacts(was), Impacts(will), int(partitions)) ||
+			RedeliversItsGain(a.Scenario, group, Impacts(was), Impacts(will), int(partitions)) {
 			will = was
 		}
 		saved := func(run int) float64 {

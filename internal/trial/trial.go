@@ -291,9 +291,9 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 	case b.onlyEndsOverruns(p, baseline, r.Jittered):
 		r.Effect = answer.TradeOff
 		return "It saves no downtime.", nil
-	case b.redeliversItsGain(baseline, r.Jittered):
+	case safety.RedeliversItsGain(b.Scenario, b.Group.Name, baseline, r.Jittered, b.Group.Partitions):
 		r.Effect = answer.NoGain
-		return "", nil
+		return "Nearly all records that it consumes sooner are delivered again, so the lag stays.", nil
 	case b.leavesSlowRevocation(r.Scenario):
 		r.Effect = answer.Undecided
 		return "Three batches still exceed max.poll.interval.ms, so another join or leave can evict members again.", nil
@@ -327,16 +327,6 @@ func (b *Bench) onlyEndsOverruns(p *remedy.Proposal, before, after []impact.Impa
 		return false
 	}
 	return impact.Judge(impact.WithoutOverruns(before), impact.WithoutOverruns(after), b.Group.Partitions) == answer.NoGain
-}
-
-// redeliversItsGain reports whether nearly all records that arrive in the downtime which a change saves are delivered twice.
-func (b *Bench) redeliversItsGain(before, after []impact.Impact) bool {
-	const nearlyAll = 0.8
-	downtime := impact.Between(before, after)(impact.Downtime(b.Group.Partitions))
-	perSecond, _ := remedy.Traffic(b.Scenario, b.Group.Name)
-	saved := (downtime.Before - downtime.After) * perSecond / float64(max(1, b.Group.Partitions))
-	again := float64(impact.AddedRedeliveries(before, after))
-	return downtime.Trend < 0 && saved > 0 && again >= nearlyAll*saved && impact.Trend(before, after, impact.PeakLag) >= 0
 }
 
 // worth sets a change that only saves downtime against the rollout that it needs. Without rates, a run counts as a day.

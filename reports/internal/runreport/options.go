@@ -46,10 +46,10 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		case option.Removal:
 			removals = append(removals, fmt.Sprintf("%s: %s partition-minutes, %s.", textfmt.Capital(name),
 				textfmt.PartitionMinutes(option.Downtime), metrics.Plural(option.HealthyEvictions, "healthy eviction")))
-		case option.Effect == answer.NoGain && len(option.Notes) > 0:
-			minor = append(minor, name)
-		case option.Effect == answer.NoGain:
+		case option.Effect == answer.NoGain && len(option.Notes) == 0:
 			useless = append(useless, name)
+		case option.Effect == answer.NoGain && !g.Options[i].HiddenHarm:
+			minor = append(minor, name)
 		case i == g.Next, g.Options[i].Rival && !d.onlyCause:
 			o.add(a, g, i, true)
 		case room == 0, !d.notes && needsNote: // without its note, the row would mislead
