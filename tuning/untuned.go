@@ -33,7 +33,8 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 	downtime, evictions := s.perDay(ctx, changed.Scenario, s.dailyRuns())
 	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, s.dailyRuns())
 	gains := min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
-	unrivalled := s.best == s.present || o.ID == answer.LowerPoll // the chosen settings leave a hang as it is
+	// The chosen settings leave a hang as it is. Run has already weighed dynamic membership against a longer session.
+	unrivalled := s.best == s.present || o.ID == answer.LowerPoll || o.ID == answer.Dynamic
 	decisive := 2*downtime <= a.Daily.Chosen || unrivalled
 	onlySoftens := a.Applies(answer.Static) || a.Applies(answer.Cooperative)
 	asGood := downtime < a.Daily.Current && impact.Material(a.Daily.Chosen.Seconds(), downtime.Seconds(), 0) <= 0
@@ -57,9 +58,10 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 // It also replaces the fixes of the cause if the options' runs reject one.
 func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runner.Option {
 	hangs := a.Hangs || a.Cause.Blame.During == answer.Stall || s.blames(answer.Stall) && s.exposure(s.Study.Base.Scenario).Poll.Failure
+	keptStatic := s.keepsStatic(s.Study.Base.Scenario, s.blamedFleet(s.Study.Base.Scenario))
 	isUntuned := func(id answer.FixID) bool {
 		// The search tests no poll interval for a scripted hang, and no batch below the size that the limits call for.
-		untested := id == answer.LowerPoll && hangs || id == answer.FewerRecords
+		untested := id == answer.LowerPoll && hangs || id == answer.FewerRecords || id == answer.Dynamic && keptStatic
 		return !a.Applies(id) && (untested || !remedy.IsTuned(answer.Fix{ID: id}))
 	}
 	run, base := s.diagnosed, s.diagnosed.Input

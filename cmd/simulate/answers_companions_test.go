@@ -120,7 +120,7 @@ func TestATryOptionDoesNotReplaceTheChangeForTheSafetyFloor(t *testing.T) {
 
 	screen := screenOf(t, "tune", "app.toml")
 
-	wantAll(t, screen, "rebalance delay of 1m", "the settings below are needed too")
+	wantAll(t, screen, "rebalance delay of 1m", "the settings below are for the safety floor")
 	wantNone(t, screen, "needless", "was not searched")
 	saveLogOfApp(t)
 	screen = flatOutput("reproduce", "server.log", "-o", "incident.toml")

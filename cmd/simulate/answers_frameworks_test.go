@@ -68,3 +68,62 @@ func TestSinkTasksThatKeepStoppingPointToTheirWorkers(t *testing.T) {
 		wantNone(t, screen, "autoscal", "readiness")
 	}
 }
+
+func TestRunAndTuneAgreeOnAGainThatIsOnlyRedelivered(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"35m\"\ntopic = [{ name = \"t\", partitions = 16, rate = \"500/s\" }]",
+		fleetOf("streams", 4, "12s", false)+"\nper-record = \"4ms\"\nconfig = { num.stream.threads = 2, restore-time = \"40s\" }",
+		eventAt("5m", "crash-loop", `who = "app-2"`, `up = "70s"`, `down = "15s"`, `until = "20m"`, `cause = "out-of-memory"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "static membership", "no gain", "are delivered again")
+	wantNone(t, screenOf(t, "tune", "app.toml"), "group.instance.id")
+}
+
+// Tasks wait for scheduled.rebalance.max.delay.ms only after an eviction, so preventing that comes first.
+func TestALongerSessionComesBeforeTheDelayOfConnect(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, do := range []string{"drop", "pause"} {
+		saveApp(t, twelveMinutes, fleetOf("connect", 4, "0s", false), eventAt("3m", do, `who = "app-3"`, `for = "25s"`))
+
+		wantNone(t, screenOf(t, "run", "app.toml"), "Fix Lower scheduled.rebalance.max.delay.ms")
+		wantAll(t, screenOf(t, "tune", "app.toml"), "RECOMMENDED", "session.timeout.ms=45000")
+	}
+}
+
+// With slow boots and quick restores, a longer session saves little. Both commands have to name the better option.
+func TestRunAndTuneAgreeOnDynamicMembersWithState(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"35m\"\ntopic = [{ name = \"t\", partitions = 16, rate = \"400/s\" }]",
+		fleetOf("streams", 4, "75s", true)+"\nper-record = \"2ms\"\nconfig = { num.stream.threads = 2, restore-time = \"40s\" }",
+		rolloutOf("statefulset"))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "A) dynamic, leave on close", "Try A")
+	wantAll(t, screenOf(t, "tune", "app.toml"), `try "dynamic, leave on close" first`)
+}
+
+// The kubelet kills a process as a whole, but one of its threads may have closed before.
+func TestAThreadThatClosedInTimeWasNotKilled(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "20m"
+topic = [{ name = "trades", partitions = 16, rate = "400/s" }]
+event = [{ at = "10m", do = "rollout", who = "positions", kind = "statefulset" }]
+[[fleet]]
+name = "positions"
+client = "streams"
+topics = ["trades"]
+count = 4
+static = true
+start.every = "1s"
+boot = "75s"
+per-record = "2ms"
+pod.kind = "statefulset"
+config = { restore-time = "40s", num.stream.threads = 2 }`)
+
+	wantAll(t, screenOf(t, "explain", "app.toml"), "grace period: kill of positions-3")
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+	wantAll(t, screen, "positions-3.2 exited at 11m19s")
+	wantNone(t, screen, "It was killed")
+}

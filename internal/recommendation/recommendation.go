@@ -175,7 +175,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Problem != "":
 		f.Title, f.Summary = fixCause, a.Problem+", and no timeout changes that"
 	case t.Margin != nil && t.Margin.Evicts && a.AboveLimit > 0 && outranksEvictions(a):
-		f.Title, f.Summary = fixCause, "no timeout helps with it; another fault evicts healthy consumers"
+		f.Title, f.Summary = fixCause, "no timeout removes that cause; another fault evicts healthy consumers"
 	case t.Margin != nil && t.Margin.Evicts && a.Better != nil && a.Cause.Blame.HealthyEvictions == 0:
 		f.Title, f.Summary = fixCause, tryFirst(a)+"; another fault evicts healthy consumers"
 		if a.Cause.Besides == "" { // the search varies the timing
@@ -245,8 +245,10 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 		return "until then, do not apply the change below"
 	case a.CushionsLoop():
 		return "stop the " + a.Cause.OtherLoop + ", then tune again; static membership may then be needless"
-	case a.Better != nil && (a.Better.Complements || len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor)):
+	case a.Better != nil && a.Better.Complements:
 		return tryFirst(a) + "; the settings below are needed too"
+	case a.Better != nil && len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor):
+		return tryFirst(a) + "; the settings below are for the safety floor"
 	case a.Better != nil:
 		return tryFirst(a) + "; the settings below may then be needless"
 	case a.Problem != "":

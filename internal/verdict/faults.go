@@ -109,9 +109,10 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	f.Fixes = append(undo, f.Fixes...)
 	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || c.Cause != "" || len(fault.Removals) > 0 && c.Renamed
-	speedsRestore := slices.Contains(own, answer.Standbys) || slices.Contains(own, answer.PersistState)
-	if speedsRestore && (removable || f.Advises(answer.RemoveMember)) {
-		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // a faster restore only softens a fault that can be removed
+	speedsRecovery := slices.Contains(own, answer.Standbys) || slices.Contains(own, answer.PersistState) ||
+		slices.Contains(own, answer.LowerTasksDelay)
+	if speedsRecovery && (removable || f.Advises(answer.RemoveMember)) {
+		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // these only soften a fault that can be removed
 	} else {
 		f.Fixes = append(g.fixes(fault, own...), f.Fixes...)
 	}

@@ -135,7 +135,11 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		}
 		activity = strings.TrimSpace(g.happened(&before) + " " + activity)
 	case trace.IsDead(blocker.Because) && w.Of.By == harm.GracePeriod:
-		activity += " It was killed when its grace period expired."
+		// One thread can close in time although its process is killed later.
+		closed := func(r harm.Removal) bool { return r.Member == blocker.Member && !r.Killed }
+		if !slices.ContainsFunc(fault.Removals, closed) {
+			activity += " It was killed when its grace period expired."
+		}
 	case trace.IsDead(blocker.Because) && w.Of.By != "":
 		activity += " Reason: " + textfmt.Short(w.Of.By) + "."
 	case w.Of.Who != blocker.Who || w.Of.Kind == answer.Network && blocker.Because != trace.CauseUnreachable:
