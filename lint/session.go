@@ -189,7 +189,7 @@ func (v *view) outlastsSession(e *scenario.Event, path, what string, isolated bo
 			}
 		}
 		v.report(path, fix,
-			"%s, and the last heartbeat can be %s older. That reaches %s (%s) of %s. %s",
+			"%s, and the last heartbeat can be %s older, which reaches %s (%s) of %s. %s",
 			what, in(c.HeartbeatInterval), keyOf(&f.Plan, sessionTimeout), in(c.SessionTimeout), f.Name, v.afterEviction(e, &f.Plan))
 	}
 }
