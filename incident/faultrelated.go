@@ -267,6 +267,7 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			}
 			near := elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.firstSign()) < kafka.DefaultSession // a slow write fails late
 			timerFailed := elapsed(f.At, o.from) < slowJoin && elapsed(o.to, f.At) < slowJoin                          // slow commits are not logged
+			blockedDuring := f.evicted() && f.At > o.from && f.At.Add(-f.blocked) < o.to                               // a stuck group writes little
 			inferredRollout := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && slices.Contains(f.Also, FaultSlow)
 			// These libraries give no reason when they leave, and also leave when they restart after an error.
 			mayHaveGivenUp := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && f.Successor != "" && f.behaviour().NoPollTimeout
@@ -289,7 +290,7 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			case f.UsesConsumerProtocol() && f.Symptom == SymptomNotRejoined && f.Library == logs.NoLibrary && f.Detail == NoDetail && timerFailed:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets failed at that time, and a member commits before it revokes."
-			case exitedSilently && near:
+			case exitedSilently && (near || blockedDuring):
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can keep a closing consumer from leaving."
 			}

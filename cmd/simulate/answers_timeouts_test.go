@@ -279,3 +279,19 @@ func TestReproduceTestsSlowProcessingIfStaticMembersKeepReturning(t *testing.T) 
 		wantNone(t, screen, "No consumer setting", "(not tested)")
 	}
 }
+
+// A group that is stuck in its join phase writes little, so the last failed write can come long before the last eviction.
+func TestAWaitDuringFailedWritesIsNoHang(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, gap := range testenv.Sample([]string{"30s", "33s", "36s"}) {
+		saveLog(t, "brokers.count = 3\n"+underLoad(20), fleetOf("java-3.9", 6, "0s", false)+"\nper-record = \"5ms\"\n"+
+			`config = { partition.assignment.strategy = ["cooperative-sticky"], session.timeout.ms = 30000 }`,
+			eventAt("8m", "slow-append", `append = "7s"`, `for = "4m"`)+
+				eventAt("9m", "rolling-restart", `who = "app"`, `down = "10s"`, `gap = "`+gap+`"`))
+
+		for _, screen := range []string{screenOf(t, "analyze", "server.log"), screenOf(t, "reproduce", "server.log", "-o", gap+".toml")} {
+			wantAll(t, screen, "Fix the brokers")
+			wantNone(t, screen, "hang or restart", "thread dump")
+		}
+	}
+}
