@@ -127,6 +127,9 @@ func (v *view) outlastsGrace() {
 		} else if shorten == answer.ShortenCallback {
 			fix.instead = s.advise(shorten) + ". Until then, " + raise + "; that avoids the kill, but not the wait"
 		}
+		if shorten == answer.ShortenBatches && liveness.InBatch(f).Restarts(rare(work)) { // each of those restarts would take longer
+			fix = cure{instead: "keep the liveness probe from restarting the pod during that batch first. Then " + fix.instead}
+		}
 		if what == aFullBatch {
 			length = "with a backlog, " + length
 			if lower := s.advise(answer.FewerRecords); lower != "" && v.smallerBatchFits(s, f.Pod.Grace-2*revoke) {

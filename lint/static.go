@@ -355,7 +355,7 @@ func restartLeavesGhost(v *view) {
 		} else if v.IsDeployment(f.Fleet) {
 			fix.instead += " in a StatefulSet"
 		}
-		if c.Streams.RestoreTime > 0 && (!c.Streams.PersistentState || v.IsDeployment(f.Fleet)) { // a faster handover only restores the state more often
+		if v.losesState(f.Fleet) {
 			fix = cure{instead: answer.Clause(answer.Client{}, answer.PersistState) + " first, and then " + fix.instead}
 		}
 		v.report(eventKey(i, "do"), fix,
@@ -382,4 +382,10 @@ func restartGap(v *view) {
 			"the next member of %s stops %s after the previous one starts, but joining can take %s (%s). %s",
 			f.Name, in(e.Gap), in(need), parts, then)
 	})
+}
+
+// losesState reports whether a restarted Streams instance has to restore its state. A faster handover then only does so more often.
+func (v *view) losesState(f *scenario.Fleet) bool {
+	c := &f.Plan.Config.Streams
+	return c.RestoreTime > 0 && (!c.PersistentState || v.IsDeployment(f))
 }

@@ -293,6 +293,9 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 		instead = "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead
 	case blocks:
 		instead = "shorten the revoke callback first, because the group waits for it as long as the session timeout. Then " + instead
+	case stays && slices.ContainsFunc(remedy.Fleets(v.Scenario, p.Group), v.losesState):
+		instead = answer.Clause(answer.Client{}, answer.PersistState) + " first, and make the consumers leave the group on shutdown, " +
+			"because a longer session timeout prolongs each restart. Then " + instead
 	case stays:
 		instead = "make the consumers leave the group on shutdown first, because a longer session timeout prolongs each restart and scale-down. Then " + instead
 	case abandonsIDs:

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -126,4 +127,25 @@ config = { restore-time = "40s", num.stream.threads = 2 }`)
 	screen := screenOf(t, "run", "app.toml", "--no-verify")
 	wantAll(t, screen, "positions-3.2 exited at 11m19s")
 	wantNone(t, screen, "It was killed")
+}
+
+// Without a volume, leaving on shutdown only restores the state more often.
+func TestEveryFixOfLintPutsTheVolumeBeforeLeaving(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for restore, needsVolume := range map[string]bool{"3m": true, "0s": false} {
+		saveApp(t, underLoad(30), fleetOf("streams", 3, "5s", false)+"\nconfig.restore-time = \""+restore+"\"",
+			rolloutOf("deployment")+eventAt("20m", "pause", `who = "app-2"`, `for = "70s"`))
+
+		fixes := slices.DeleteFunc(strings.Split(flatOutput("lint", "app.toml"), "Fix: ")[1:], func(fix string) bool {
+			return !strings.Contains(fix, "leave the group on shutdown")
+		})
+		if len(fixes) != 2 {
+			t.Fatalf("restore-time %s: want a fix for the pause and one for the rollout, got %q", restore, fixes)
+		}
+		for _, fix := range fixes {
+			if strings.HasPrefix(fix, "keep the state directory") != needsVolume {
+				t.Errorf("restore-time %s: %s", restore, fix)
+			}
+		}
+	}
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -181,5 +182,20 @@ func TestPodsThatAProbeKillsTogetherAreNotToldToClose(t *testing.T) {
 		screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
 		wantAll(t, screen, "a probed dependency")
 		wantNone(t, screen, "Try A")
+	}
+}
+
+// While the probe keeps restarting pods, a longer grace period only makes each restart longer.
+func TestLintPutsTheProbeBeforeTheGracePeriod(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for within, probeFirst := range map[string]bool{"20s": true, "5m": false} {
+		saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"15/s\", backlog = 20000 }]",
+			fleetOf("kafka-python", 4, "5s", false)+"\nper-record = \"120ms\"\nconfig.auto.offset.reset = \"earliest\"\n"+
+				`pod = { grace = "10s", liveness = { initial-delay = "15s", poll-within = "`+within+`" } }`, "")
+
+		screen := flatOutput("lint", "app.toml")
+		if strings.Contains(screen, "pod.grace=") == probeFirst || strings.Contains(screen, "keep the liveness probe from") != probeFirst {
+			t.Errorf("poll-within %s: %s", within, screen)
+		}
 	}
 }

@@ -112,9 +112,6 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		f.Summary += " and was evicted " + metrics.Times(len(own))
 		f.Cause = append(f.Cause, "Each crash leaves a stale member behind.")
 	}
-	if stopped := g.longStandstill(fault); stopped > 0 {
-		f.Summary += "; the group consumed nothing for " + textfmt.Duration(stopped)
-	}
 	if refusedAfterCrashes(fault) {
 		f.Cause = append(f.Cause, "A restart then fails with "+fault.Failures[0].Name()+".")
 	}
