@@ -121,8 +121,8 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Cause += " A consumer that returns after an earlier eviction looks the same."
 	}
 	isRestart := e.Name == incident.Restarts.String()
-	if d.onlyMovedTasks() {
-		e.Cause += " A restart of Connect workers moves each sink task about twice."
+	if isRestart && d.onlyMovedTasks() {
+		e.Cause += " A restart of Connect workers moves each sink task about twice. If none restarted, check for failed tasks."
 	} else if stopped > 0 && newcomers != nil && !isRestart {
 		e.Cause += " Otherwise, check for failed liveness probes and evicted pods."
 	} else if stopped > 0 && !isRestart && !endsEmpty(d.Group) && !d.ClientView {

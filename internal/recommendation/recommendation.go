@@ -246,11 +246,11 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 	case a.CushionsLoop():
 		return "stop the " + a.Cause.OtherLoop + ", then tune again; static membership may then be needless"
 	case a.Better != nil && a.Better.Complements:
-		return tryFirst(a) + "; the settings below are needed too"
+		return tryFirst(a) + ", then tune again; the settings below are for another fault"
 	case a.Better != nil && len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor):
 		return tryFirst(a) + "; the settings below are for the safety floor"
 	case a.Better != nil:
-		return tryFirst(a) + "; the settings below may then be needless"
+		return tryFirst(a) + ", then tune again; the settings below may be needless"
 	case a.Problem != "":
 		return a.Problem + ". The change below does not end that"
 	case a.Cause != nil && a.Cause.Blame.Fault == answer.DuplicateID && a.Applies(answer.Dynamic): // no ID is left to share

@@ -161,7 +161,8 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 		p.Title, p.changes = p.Title+", "+RetriesKey+"="+retries, both(p.changes, setting(RetriesKey, retries).changes)
 		p.Cost += " " + answer.IdleRetries + "."
 	} else if retries != "" {
-		p.Cost += " A broker crash can stop the group for as long, unless the broker returns sooner and you also raise retry.retries to " + retries + "."
+		p.Cost += " A broker crash can stop the group for as long, unless the broker returns sooner " +
+			"and you also raise retry.retries to " + retries + "."
 	}
 	return p
 }

@@ -54,7 +54,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		symptoms = append(symptoms, errors...)
 	}
 	symptoms = append(symptoms, found(g.commitsFailed(fault))...)
-	if len(symptoms) == 0 || len(fault.Removals) == 0 && !g.repeatsBatches(fault) { // otherwise a symptom has the poll timeouts already
+	showsPollTimeouts := len(symptoms) > 0 && (len(fault.Removals) > 0 || g.repeatsBatches(fault))
+	if !showsPollTimeouts {
 		symptoms = append(symptoms, found(g.overran(fault))...)
 	}
 	if len(symptoms) == 0 {

@@ -110,9 +110,9 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		halvesHarm := blame != nil && 2*o.Downtime < blame.Downtime
 		other := forOther && !halvesHarm
 		competes := try >= 0 || forOther && o.Effect == answer.Helps
-		hidden := o.Effect == answer.Harmful && o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
-		hidden = hidden || o.Effect == answer.NoGain && len(o.Notes) > 0 && o.Redelivered > 2*advice.Current.Redelivered &&
-			4*o.Downtime < 3*advice.Current.Downtime
+		looksHarmless := o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
+		redeliversGain := len(o.Notes) > 0 && o.Redelivered > 2*advice.Current.Redelivered && 4*o.Downtime < 3*advice.Current.Downtime
+		hidden := o.Effect == answer.Harmful && looksHarmless || o.Effect == answer.NoGain && redeliversGain
 		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
 		beatsTry := try >= 0 && beats(&o, &advice.Options[try])
 		onlyHelp := try < 0 && 3*o.Downtime < 2*advised && !slices.ContainsFunc(all, func(o answer.Option) bool { return o.Rival })

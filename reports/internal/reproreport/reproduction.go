@@ -62,7 +62,8 @@ func Text(w io.Writer, r reproduce.Reproduction, a answer.Incident, verbose bool
 	for _, room := range tried {
 		p = &page{All: verbose, room: room, r: &r, a: a}
 		p.write()
-		if lines := bytes.Count(p.Bytes(), []byte("\n")); lines <= screen || room.characters == lastFull.characters && lines <= mostLines {
+		lines, lastToShowCause := bytes.Count(p.Bytes(), []byte("\n")), room.characters == lastFull.characters
+		if lines <= screen || lastToShowCause && lines <= mostLines {
 			break
 		}
 	}
