@@ -81,3 +81,17 @@ var (
 func staticFleet(protocol string) string {
 	return fmt.Sprintf("count = 4\nstatic = true\nper-record = \"5ms\"\nconfig.group.protocol = %q", protocol)
 }
+
+// The table counts only what the log shows, so it cannot show an outage that begins with the log's last line.
+func TestReproduceSaysThatTheLogEndsWithAnEmptyGroup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const warning = "The log ends with an empty group"
+	for _, client := range testenv.Sample([]string{"kafka-python", "java", "librdkafka", "sarama"}) {
+		stop := eventAt("5m20s", "stop", `who = "app"`)
+		saveLog(t, twelveMinutes, fleetOf(client, 4, "0s", false), stop)
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", client+".toml"), warning)
+
+		saveLog(t, twelveMinutes, fleetOf(client, 4, "0s", false), stop+eventAt("6m", "start", `who = "app"`))
+		wantNone(t, screenOf(t, "reproduce", "server.log", "-o", client+"-back.toml"), warning)
+	}
+}

@@ -184,6 +184,14 @@ func (d *diagnoser) desertedBy(faults []incident.Fault) bool {
 		slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.At.Sub(spans[len(spans)-1].Since).Abs() < time.Second })
 }
 
+// LeftEmpty says that the log ends after several leaves emptied the group, or returns "". same holds faults of one kind.
+func LeftEmpty(g *incident.Group, same []incident.Fault) string {
+	if len(same) < 2 || same[0].Symptom != incident.SymptomLeft || !(&diagnoser{Group: g}).desertedBy(same) {
+		return ""
+	}
+	return "The log ends with an empty group; if no consumer has joined since, find out why first."
+}
+
 // hidesOutage reports whether some faults may have stopped the whole group for a time that the log does not give. A single
 // member may be a job that ended.
 func (d *diagnoser) hidesOutage(faults []incident.Fault) bool {
