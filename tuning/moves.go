@@ -82,7 +82,7 @@ func (s *Search) onlyForScript(ctx context.Context, was, will *scenario.Scenario
 	case s.faults.NeedsOverlap(ctx, was, will, s.group()):
 		return "gains only while the events overlap, and adds downtime otherwise. To weigh that, give them rates (per-day)"
 	}
-	return s.faults.RolloutCost(ctx, was, will, s.group())
+	return s.faults.UnseenCost(ctx, was, will, s.group())
 }
 
 func (s *Search) option(m *move, guess *safety.Guess) *safety.Option {

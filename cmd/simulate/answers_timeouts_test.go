@@ -295,3 +295,17 @@ func TestAWaitDuringFailedWritesIsNoHang(t *testing.T) {
 		}
 	}
 }
+
+// Only the rebalance timeout removes a hung sarama member, and a cooperative one can rejoin while it hangs.
+func TestCooperativeRebalancingIsNoAdviceForAHungSaramaHandler(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, size := range []int{4, 5, 7} {
+		saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 20, rate = \"100/s\" }]",
+			fleetOf("sarama", size, "1s", false)+"\nper-record = \"15ms\"",
+			eventAt("5m", "stall", `who = "app-2"`, `for = "6m"`)+eventAt("6m", "scale", `who = "app"`, fmt.Sprintf("to = %d", size+1)))
+
+		wantNone(t, screenOf(t, "run", "app.toml"), "Two rolling restarts", "strategy=cooperative-sticky")
+		wantNone(t, screenOf(t, "tune", "app.toml"), "NewBalanceStrategyCooperativeSticky")
+	}
+}

@@ -270,7 +270,7 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 		}
 	}
 	if r.Effect == answer.Helps {
-		if reason = b.runner.RolloutCost(ctx, b.Scenario, r.Scenario, b.Group.Name); reason != "" {
+		if reason = b.runner.UnseenCost(ctx, b.Scenario, r.Scenario, b.Group.Name); reason != "" {
 			r.Effect = answer.Undecided
 			return "It " + reason + ".", b.takeError()
 		}

@@ -9,6 +9,7 @@ import (
 	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/sim/random"
+	"simulate/sim/assignors"
 	"simulate/sim/scenario"
 )
 
@@ -26,9 +27,33 @@ func standardDeployment(s *scenario.Scenario, group string) scenario.Event {
 	}
 }
 
-// RolloutCost says in a clause what a change costs stateful tasks in a rollout that the scenario lacks, or returns "".
+// UnseenCost says in a clause what a change costs in a case that the scenario lacks, or returns "".
+func (r *Runner) UnseenCost(ctx context.Context, before, after *scenario.Scenario, group string) string {
+	if keepsHungMember(before, after, group) {
+		return "can let a hung consumer keep its partitions, because the client has no poll timeout. Fix the stall first"
+	}
+	return r.rolloutCost(ctx, before, after, group)
+}
+
+// keepsHungMember reports whether a change to cooperative rebalancing ends the only way in which a stalled member is removed.
+// Such a member then rejoins in time, unless it has a partition to give up.
+func keepsHungMember(before, after *scenario.Scenario, group string) bool {
+	for i, f := range remedy.Fleets(before, group) {
+		hangs := func(e scenario.Event) bool {
+			return e.Do == scenario.Stall && e.PerDay == 0 && remedy.Affects(&e, f) && e.For.Quantile(0.5) > f.Plan.RebalanceTimeout()
+		}
+		was, will := f.Plan.Config.Assignors, remedy.Fleets(after, group)[i].Plan.Config.Assignors
+		turnsCooperative := !assignors.Cooperative(was) && assignors.Cooperative(will)
+		if turnsCooperative && remedy.HoldsRebalance(f) && !remedy.SilentInStall(f) && slices.ContainsFunc(before.Events, hangs) {
+			return true
+		}
+	}
+	return false
+}
+
+// rolloutCost says in a clause what a change costs stateful tasks in a rollout that the scenario lacks, or returns "".
 // In a Deployment, a task that moves to an old pod has to restore its state twice.
-func (r *Runner) RolloutCost(ctx context.Context, before, after *scenario.Scenario, group string) string {
+func (r *Runner) rolloutCost(ctx context.Context, before, after *scenario.Scenario, group string) string {
 	losesState := func(f *scenario.Fleet) bool { return remedy.HasState(f) && before.IsDeployment(f) }
 	if HasDeployment(before, group) {
 		return ""
