@@ -8,8 +8,8 @@ import (
 
 	"simulate/internal/impact"
 	"simulate/internal/remedy"
-	"simulate/sim/random"
 	"simulate/sim/assignors"
+	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
 
