@@ -109,7 +109,6 @@ func (c *classifier) noteOverruns(all []Fault) {
 			f.Evidence = f.subject() + " rejoined with the same group.instance.id."
 			f.conclude("Several instances keep doing so, as after restarts or poll timeouts.",
 				FaultDeployment, FaultRestart, FaultSlow)
-			f.Also = slices.DeleteFunc(f.Also, func(k FaultKind) bool { return k == FaultSlow })
 		} else if !slices.Contains(f.Kinds, FaultSlow) {
 			f.Also = append(f.Also, FaultSlow)
 		}

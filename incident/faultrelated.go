@@ -268,7 +268,7 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			near := elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.firstSign()) < kafka.DefaultSession // a slow write fails late
 			timerFailed := elapsed(f.At, o.from) < slowJoin && elapsed(o.to, f.At) < slowJoin                          // slow commits are not logged
 			// A stuck group writes little, so its last failed write can come long before an eviction.
-			blockedDuring := f.evicted() && f.At > o.from && f.At.Add(-f.blocked) < o.to
+			blockedDuring := f.At > o.from && f.At.Add(-f.blocked) < o.to
 			inferredRollout := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && slices.Contains(f.Also, FaultSlow)
 			// These libraries give no reason when they leave, and also leave when they restart after an error.
 			mayHaveGivenUp := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && f.Successor != "" && f.behaviour().NoPollTimeout

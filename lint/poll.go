@@ -407,11 +407,10 @@ func handlerLongerThanSession(v *view) {
 	for i := range v.Events {
 		e := &v.Events[i]
 		for _, at := range v.fleetsOf(e.Who) {
-			s := v.setupOf(at)
-			switch p := profileOf(s.plan); {
-			case v.transientStall(e) && p.HandlerSilent && p.Handler: // without one, the application awaits something else
+			switch s := v.setupOf(at); {
+			case v.transientStall(e) && remedy.SilentInStall(s.fleet): // without a handler, the application awaits something else
 				v.silentHandler(s, eventKey(i, "for"), thisStall, e.For, v.isolated(e))
-			case e.Do == scenario.SlowRevoke && p.CallbackSilent:
+			case e.Do == scenario.SlowRevoke && profileOf(s.plan).CallbackSilent:
 				v.silentCallback(s, eventKey(i, "for"), thisCallback, e.For)
 			}
 		}
@@ -446,11 +445,11 @@ func (v *view) silentCallback(s setup, path, what string, d random.Distribution)
 	if need < c.SessionTimeout {
 		return
 	}
-	enough := v.sessionFor(s.plan, need+c.HeartbeatInterval)
-	fix := v.longerSession(s.plan, s.advise(answer.ShortenCallback)+", or raise the session timeout", s.to+sessionTimeout, enough)
-	when := " in every rebalance"
-	if what == thisCallback { // with a longer session timeout, the whole group would wait for it
-		fix, when = cure{instead: s.advise(answer.ShortenCallback)}, ""
+	fix, when := cure{instead: s.advise(answer.ShortenCallback)}, ""
+	if what != thisCallback { // with a longer session timeout, the whole group would wait for a scripted callback
+		enough := v.sessionFor(s.plan, need+c.HeartbeatInterval)
+		fix = v.longerSession(s.plan, fix.instead+", or raise the session timeout", s.to+sessionTimeout, enough)
+		when = " in every rebalance"
 	}
 	v.report(path, fix, "%s, and %s sends no heartbeats until the callback returns. The member is evicted after %s (%s)%s",
 		lasts(what, d), s.plan.Client, sessionTimeout, in(c.SessionTimeout), when)
