@@ -73,7 +73,7 @@ func TestTuneLeadsWithACauseThatEvictsOnlyInSomeRuns(t *testing.T) {
 	saveApp(t, underLoad(30), fleetOf("kafkajs", 6, "3s", false)+"\nconfig = { sessionTimeout = 60000, retries = 10 }",
 		eventAt("10m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "40s"`))
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "; 0 healthy evictions")
-	wantAll(t, screenOf(t, "tune", "app.toml"), `FIX THE CAUSE: try "`, `" first; some runs also evict`)
+	wantAll(t, screenOf(t, "tune", "app.toml"), `FIX THE CAUSE: try "close the consumer on exit" first; some runs also evict`)
 }
 
 func TestLintPutsRepeatedCrashesBeforeALongerSession(t *testing.T) {

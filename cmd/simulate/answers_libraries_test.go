@@ -93,7 +93,7 @@ func TestAVolumeIsOnlyTheFirstStepForStreams(t *testing.T) {
 		eventAt("3m", "rollout", `who = "app"`, `kind = "deployment"`))
 
 	wantAll(t, screenOf(t, "run", "app.toml"), "a StatefulSet with volumes", "test static membership next")
-	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), `" first;`, "test static membership next")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), `try "a StatefulSet with volumes" first`, "test static membership next")
 }
 
 func TestTheNextCommandDoesNotWaitOutAnOutage(t *testing.T) {

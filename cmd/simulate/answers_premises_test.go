@@ -217,7 +217,10 @@ func TestRecordsThatAreDeliveredAgainAreNoGain(t *testing.T) {
 			fleetOf("java-3.9", size, "5s", false)+"\nper-record = \"5ms\"\npod.kind = \"statefulset\"\nconfig.max.poll.interval.ms = 600000",
 			eventAt("9m", "stall", `who = "app-2"`, `for = "20m"`)+eventAt("10m", "rollout", `who = "app"`, `kind = "statefulset"`))
 		screen := screenOf(t, "run", "app.toml")
-		wantAll(t, screen, "no gain", "Nearly all records that it consumes sooner are delivered again")
+		if !regexp.MustCompile(`cooperative-sticky [\d. ]+ no gain`).MatchString(screen) {
+			t.Errorf("want no gain for cooperative-sticky in\n%s", screen)
+		}
+		wantAll(t, screen, "Nearly all records that it consumes sooner are delivered again")
 		wantNone(t, screen, "CooperativeStickyAssignor")
 	}
 }
