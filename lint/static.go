@@ -116,7 +116,7 @@ func (v *view) awayTooLong(path string, end *scenario.Event, f running, away tim
 	v.report(path, cure{instead: instead}, // a --set would add downtime
 		"%sa static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+
 			"session expires after %s, so the restart causes two rebalances",
-		when, f.Name, in(away), in(c.HeartbeatInterval), in(c.SessionTimeout))
+		when, f.Name, in(away.Round(100*time.Millisecond)), in(c.HeartbeatInterval), in(c.SessionTimeout))
 }
 
 func staticMemberLeaves(v *view) {
@@ -333,8 +333,7 @@ func restartLeavesGhost(v *view) {
 		if wait <= c.HeartbeatInterval {
 			return
 		}
-		inSteps := e.Do == scenario.Rollout && f.Count > max(1, e.MaxUnavailable.Of(f.Count, false))
-		if inSteps && e.MinReady < wait { // one pod joins just as the next one stops
+		if stopsAgainWithin(c.SessionTimeout-back, e, f.Fleet) {
 			wait = min(c.SessionTimeout, v.rebalanceTimeout(f.Plan.Group))
 		}
 		instead := "leave the group on shutdown"
@@ -362,6 +361,21 @@ func restartLeavesGhost(v *view) {
 			"members of %s exit without LeaveGroup and return after about %s with new member IDs. With a %s session "+
 				"timeout, the stale members block the rebalance for up to %s", f.Name, in(back), in(c.SessionTimeout), in(wait))
 	})
+}
+
+// stopsAgainWithin reports whether an event stops a process soon after another has joined. A member that exits during
+// the resulting rebalance gets a new session when that ends, so it can block the next one for the whole session timeout.
+func stopsAgainWithin(wait time.Duration, e *scenario.Event, f *scenario.Fleet) bool {
+	boot := f.Plan.Boot.Quantile(0.5)
+	switch {
+	case e.Every != nil && e.Every.Quantile(0.5)-e.Down.Quantile(0.5)-boot < wait:
+		return true
+	case e.Do == scenario.Rollout:
+		return f.Count > max(1, e.MaxUnavailable.Of(f.Count, false)) && e.MinReady < wait
+	case e.Do == scenario.RollingRestart:
+		return f.Count > e.Batch && e.Gap-boot < wait
+	}
+	return e.Do == scenario.CrashLoop && e.Up.Quantile(0.5)-boot < wait
 }
 
 func restartGap(v *view) {
