@@ -205,7 +205,7 @@ func (c *classifier) removal(i int, symptom Symptom) {
 		if c.preparing > c.completed && !heardOfIt {
 			from = c.completed
 		}
-		if join := c.restartedInJoinPhase(&f); join >= 0 {
+		if join := c.restartedInJoinPhase(&f, i); join >= 0 {
 			from = join - 1
 		}
 		c.succeed(&f, from)
@@ -216,20 +216,18 @@ func (c *classifier) removal(i int, symptom Symptom) {
 
 // restartedInJoinPhase returns the clue with which an expired member's replacement joined in the last join phase, or -1.
 // A process that stops while its JoinGroup waits is still part of the next generation, and expires a session later.
-func (c *classifier) restartedInJoinPhase(f *Fault) int {
+func (c *classifier) restartedInJoinPhase(f *Fault, expiry int) int {
 	const fewestIDs = 3 // with fewer, several processes probably share one
 	if f.Symptom != SymptomExpired || c.completed < 0 || len(c.clients) > 0 || len(c.newcomers) < fewestIDs {
 		return -1
 	}
 	joins := c.newcomers[f.Client]
 	own, logged := c.added[f.Member]
-	for logged && len(joins) > 0 && (joins[0] == own || joins[0] < own && c.removedBefore(joins[0], own)) {
+	for logged && len(joins) > 0 && (joins[0] == own || joins[0] < own && c.removed[c.clues[joins[0]].member]) {
 		joins = joins[1:]
 	}
-	if len(joins) > 1 && c.removedBefore(joins[0], joins[1]) { // the later joins follow the replacement's own exit
-		joins = joins[:1]
-	}
-	if len(joins) != 1 || joins[0] > c.completed || elapsed(f.Since, f.At) > soonAfterLoad {
+	severalJoined := len(joins) > 1 && joins[1] < expiry && !c.removedBefore(joins[0], joins[1])
+	if len(joins) == 0 || severalJoined || joins[0] > c.completed || elapsed(f.Since, f.At) > soonAfterLoad {
 		return -1
 	}
 	completes := func(from, to int) bool {

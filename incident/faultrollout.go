@@ -244,7 +244,8 @@ func (c *classifier) surges(members int) [][]*Fault {
 	return slices.DeleteFunc(inSeries(c.faults, expired), func(steps []*Fault) bool {
 		last := len(steps) - 1
 		stayedAway := func(f *Fault) bool { return !c.mayHaveRestartedSlowly(f) }
-		return len(steps) < max(fewest, members) || slices.IndexFunc(steps, stayedAway) != last || !atSteadyPace(steps)
+		ownIDs := !slices.ContainsFunc(steps[:last], func(f *Fault) bool { return f.Client == steps[last].Client })
+		return len(steps) < max(fewest, members) || ownIDs || slices.IndexFunc(steps, stayedAway) != last || !atSteadyPace(steps)
 	})
 }
 
