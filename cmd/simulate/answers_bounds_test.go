@@ -4,9 +4,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"simulate/incident"
+	"simulate/incident/logs"
 	"simulate/internal/testenv"
 )
 
@@ -32,5 +36,55 @@ func TestNoStaleMemberBlocksLongerThanLintSays(t *testing.T) {
 		if longest := durationIn(t, longestWait, screenOf(t, "run", "app.toml", "--no-verify")); longest > predicted+time.Second {
 			t.Errorf("%s: lint says up to %v, but the group waits %v in\n%s", client, predicted, longest, event)
 		}
+	}
+}
+
+// A later restart or failover gives each client ID one more member. That must not change who replaced whom before.
+func TestAnExpiredMemberIsFollowedByTheNextOfItsClientID(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 137))
+	for range testenv.Scale(20, 300) {
+		kills := func(at string) string {
+			return eventAt(at, "rolling-restart", `who = "app"`, "graceful = false",
+				fmt.Sprintf("down = \"%ds\"\ngap = \"%ds\"", 2+draw.IntN(8), 8+draw.IntN(40)))
+		}
+		failover := eventAt("16m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "2m"`)
+		client := []string{"kafka-go", "java", "librdkafka", "sarama", "kafkajs"}[draw.IntN(5)]
+		events := kills("3m") + []string{failover, kills("16m")}[draw.IntN(2)]
+		saveLog(t, strings.Replace(twelveMinutes, "12m", "26m", 1), fleetOf(client, 6, "1s", false), events)
+
+		g := groupIn(t, "server.log")
+		for _, f := range g.Faults {
+			own := slices.IndexFunc(g.Fleet, func(m incident.Member) bool { return m.ID == f.Member })
+			next := slices.IndexFunc(g.Fleet[own+1:], func(m incident.Member) bool { return incident.ClientOf(m.ID) == f.Client })
+			if f.Symptom == incident.SymptomExpired && next >= 0 && f.Successor != g.Fleet[own+1+next].ID {
+				t.Errorf("%s: %s is followed by %q, want %s, in\n%s", client, f.Member, f.Successor, g.Fleet[own+1+next].ID, events)
+				break
+			}
+		}
+	}
+}
+
+// groupIn returns the history of the only group in a log.
+func groupIn(t *testing.T, path string) *incident.Group {
+	t.Helper()
+	reader, err := logs.Open([]string{path}, nil, logs.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, err := incident.Analyze(t.Context(), reader, incident.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &a.Groups[0]
+}
+
+func TestShortRandomPausesDoNotCountAsAScriptedOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for times := 3; times <= 5; times++ {
+		saveApp(t, twelveMinutes, fleetOf("java", 4, "0s", false)+"\npauses = \"g1\"\nconfig.session.timeout.ms = 10000",
+			eventAt("2m", "pause", `who = "app-2"`, `for = "18s"`, `every = "2m"`, fmt.Sprintf("times = %d", times)))
+
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), fmt.Sprintf("app-2 paused %d times", times))
 	}
 }

@@ -353,6 +353,9 @@ func (o *Occurrence) root() *Occurrence { return cmp.Or(o.backlogOf, o) }
 func (l *ledger) ranked() []*Fault {
 	for _, f := range l.faults {
 		stable.Sort(f.Occurrences, func(a, b *Occurrence) int { return cmp.Compare(b.score, a.score) })
+		if i := slices.Index(f.Occurrences, l.blips); i > 0 { // their sum is not one more pause, nor the first
+			f.Occurrences = slices.Delete(f.Occurrences, i, i+1)
+		}
 	}
 	stable.Sort(l.faults, func(a, b *Fault) int { return cmp.Compare(b.score, a.score) })
 	return l.faults

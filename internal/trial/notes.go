@@ -43,7 +43,7 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		}
 		notes = append(notes, "Records still wait for the failing listener, so "+lag+".")
 	case r.Effect == answer.Helps && r.Shown != nil && b.keepsDowntime(before[:1], after[:1]) && savesDowntime:
-		notes = append(notes, "Its downtime falls only with other seeds and timing.")
+		notes = append(notes, "It saves more downtime with other seeds and timing.")
 	case r.Effect.Gains() && !savesDowntime && impact.Trend(before, after, impact.Probed) < 0 && was.HealthyEvictions == 0:
 		note := "It avoids the restarts by the probe."
 		if impact.LagTrend(impact.Between(before, after), b.Group.Partitions) < 0 {
