@@ -165,6 +165,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			if fix.Outcomes[i].Set = r.Changes; fix.ID == "" {
 				fix.describe(s, &r, changes)
 			}
+			fix.Outcomes[i].stillExpires = len(worst) > 0 && s.stillExpire(worst[0], r.Scenario)
 			forWorstOfSeveral := len(worst) > 1 && !fix.minor && r.Fatal == ""
 			fix.Outcomes[i].Effect = s.qualify(&fix, current[i], fix.Outcomes[i], forWorstOfSeveral)
 		}
@@ -178,6 +179,14 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		preferCooperative(fixes, current[0])
 	}
 	return current, fixes, nil
+}
+
+// stillExpire reports whether every one of some logged faults is an expiry that the session timeout of a change would not avoid.
+func (s subject) stillExpire(faults []incident.Fault, changed *scenario.Scenario) bool {
+	added := changed.Fleets[0].Plan.Config.SessionTimeout - s.Scenario.Fleets[0].Plan.Config.SessionTimeout
+	return !slices.ContainsFunc(faults, func(f incident.Fault) bool {
+		return f.Symptom != incident.SymptomExpired || f.Until == logs.NoTime || f.Until.Sub(f.At) < added
+	})
 }
 
 // hidesExits reports whether the log does not show when several processes stopped. That holds for the old pods of renamed
@@ -254,7 +263,7 @@ func (f *Fix) misplaced(o Outcome) bool {
 	case answer.LowerSession: // it evicts such a process sooner
 		return transient(o.Fault) && o.Effect == TradeOff
 	case answer.RaiseSession: // it only delays the removal of a process that is gone
-		return o.Fault == incident.FaultCrash
+		return o.Fault == incident.FaultCrash || o.stillExpires
 	}
 	return false
 }

@@ -134,6 +134,7 @@ type Outcome struct {
 	Stalled          bool     // most runs end without progress, whatever their other figures
 
 	lesserEvictions bool // the worst fault evicts no healthy member, so those evictions do not rank its fixes
+	stillExpires    bool // the members of the worst fault were away for longer than the session timeout of this outcome
 }
 
 // Effect is what a fix does to healthy evictions and downtime.

@@ -88,3 +88,19 @@ func TestShortRandomPausesDoNotCountAsAScriptedOne(t *testing.T) {
 		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), fmt.Sprintf("app-2 paused %d times", times))
 	}
 }
+
+// A session timeout that covers only a lesser pause is no advice for a member that was away for minutes.
+func TestReproduceOffersNoSessionTimeoutThatTheAbsenceOutlasts(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for first, offered := range map[string]bool{"4m": false, "80s": true} {
+		saveLog(t, strings.Replace(twelveMinutes, "12m", "26m", 1), fleetOf("java", 4, "0s", true),
+			eventAt("4m", "restart", `who = "app-2"`, "graceful = false", fmt.Sprintf("down = %q", first))+
+				eventAt("18m", "pause", `who = "app-4"`, `for = "60s"`))
+
+		screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+		if wantAll(t, screen, "Cause app-2 was evicted", "longer session timeout"); strings.Contains(screen, "swap), or A") != offered {
+			t.Errorf("after an absence of %s, want a longer session offered for a pause: %t, in\n%s", first, offered, screen)
+		}
+	}
+}
