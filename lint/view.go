@@ -424,6 +424,9 @@ func lasts(what string, d random.Distribution) string {
 	if d.IsConstant() {
 		return what + " takes " + in(rare(d))
 	}
+	if longest := rare(d); longest >= 10*time.Second { // its milliseconds mean nothing
+		return "p99.9 of " + what + " is " + in(longest.Round(100*time.Millisecond))
+	}
 	return "p99.9 of " + what + " is " + in(rare(d))
 }
 

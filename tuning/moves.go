@@ -33,7 +33,7 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 		robust := m.gain.Least >= m.gain.Needs
 		switch {
 		case m.gain.Most < m.gain.Needs:
-			if o := s.option(&m, nil); o.Gain >= 100*time.Millisecond && (a.TooSmall == nil || o.Gain > a.TooSmall.Gain) {
+			if o := s.option(&m, nil); o.Gain >= max(100*time.Millisecond, o.Needs/20) && (a.TooSmall == nil || o.Gain > a.TooSmall.Gain) {
 				a.TooSmall = o
 			}
 			continue

@@ -87,7 +87,7 @@ var (
 	StaggerRollout = define("stagger-rollout",
 		"Stop a consumer only when its replacement is polling: add a readiness probe, or replace fewer at once", "")
 	RaiseGrace = define("raise-grace-period",
-		"Raise terminationGracePeriodSeconds, or shorten the batch or callback that delays the close", "")
+		"Raise terminationGracePeriodSeconds, or shorten the batch, callback or commit that delays the close", "")
 	TolerantProbe = define("tolerant-probe", "Make the liveness probe tolerate the longest batch, stall or pause", "")
 	DelayProbe    = define("delay-probe",
 		"Raise initialDelaySeconds (pod.liveness.initial-delay) above the boot time, or add a startup probe", "")

@@ -357,7 +357,7 @@ func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) 
 	switch g := b.runner.Gain(ctx, b.Scenario, r.Scenario, b.Group.Name, safety.ScreeningRuns, false); {
 	case g.Expected < needs.Seconds():
 		return answer.NoGain, fmt.Sprintf("At the scenario's rates it saves %.1fs per partition a day. "+
-			"Such a change has to save %v.", max(0, g.Expected), needs)
+			"To be worth its rollout, it has to save %v.", max(0, g.Expected), needs)
 	case g.Least < needs.Seconds():
 		return answer.Undecided, "Its gain depends on " + g.Guess.What + ", which is assumed."
 	}

@@ -29,7 +29,7 @@ func besideVerdict(t *tuning.Tune, headline *answer.Finding) []labelled {
 		effect = append(effect, fmt.Sprintf("A crash in a changed fleet takes %s to detect instead of %s.", inSeconds(will), inSeconds(was)))
 	}
 	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
-		effect = append(effect, fmt.Sprintf("%s would save about %s %s. Such a change has to save %s, so its safety was not tested.",
+		effect = append(effect, fmt.Sprintf("%s would save about %s %s. To be worth its rollout, it has to save %s, so its safety was not tested.",
 			optionName(o), round.Tenths(o.Gain.Truncate(100*time.Millisecond)), a.Daily.Unit(), metrics.Brief(o.Needs)))
 	}
 	for _, g := range a.Guesses {
