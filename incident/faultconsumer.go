@@ -311,7 +311,7 @@ func (k *consumerClassifier) expiry(f *Fault, i int) {
 			f.Also = []FaultKind{FaultRestart}
 		}
 	case refused:
-		f.conclude("It had not left, so its replacement was refused with UNRELEASED_INSTANCE_ID until then.", FaultRestart)
+		f.conclude("It had not left, so its replacement was refused with UNRELEASED_INSTANCE_ID.", FaultRestart)
 	case firstClue(said, func(c clue) bool { return c.rejected() && c.at >= f.At.Add(-prompt) }) != nil, own != nil && f.Successor == f.Member && len(said) > 0:
 		f.outlived(said)
 	case f.Successor == f.Member:

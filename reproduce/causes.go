@@ -65,7 +65,8 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 	}
 	needsRestart := lead.Verdict == finding.Fenced && len(lead.Fixes) > 0 && lead.Fixes[0].ID == answer.RestartConsumer
 	if needsRestart && len(all) > 0 && all[0].Detail == incident.NoDetail {
-		all[0].Detail, all[0].Evidence = faultdetail.StillDown, all[0].Evidence+" No member joined afterwards in this log."
+		all[0].Detail = faultdetail.StillDown
+		all[0].Evidence = "A consumer got UNRELEASED_INSTANCE_ID, and did not rejoin in this log. " + all[0].Evidence
 	}
 	if change := diagnosis.TopicChange(g); change != "" && routine && len(all) > 0 && !strings.Contains(all[0].Evidence, change) {
 		all = append(all, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: change})

@@ -20,7 +20,9 @@ func (s *story) loggedName(p *process) string {
 		return facts.name
 	}
 	for _, l := range p.lives {
-		if l.id != "" {
+		if s.consumer && l.instance != "" { // its member ID is only a UUID
+			return string(l.instance)
+		} else if l.id != "" {
 			return incident.ClientOf(l.id)
 		}
 	}

@@ -32,6 +32,12 @@ func (d *diagnoser) upgradeRefused() findings {
 	return nil
 }
 
+// stayedRefused reports whether a fault is the expiry of a static member whose refused replacement never joined.
+func stayedRefused(f incident.Fault) bool {
+	onlyRestart := slices.Equal(f.Kinds, kinds{incident.FaultRestart})
+	return f.UsesConsumerProtocol() && f.Symptom == incident.SymptomExpired && onlyRestart && f.Successor == ""
+}
+
 func (d *diagnoser) instanceInUse(c *incident.Cause) finding.Explanation {
 	static := d.client.Client
 	static.Instance = cmp.Or(static.Instance, answer.ClientNamed("").Instance)
@@ -43,8 +49,8 @@ func (d *diagnoser) instanceInUse(c *incident.Cause) finding.Explanation {
 		e.Rank = d.rank(exit)
 		e.Cause += " The other member's session then expired, so its process had probably been killed."
 		e.Fixes = answer.Describe(static, answer.FindCrash, answer.RetryUnreleased, answer.CloseOnExit)
-		if exit != nil && !d.joinedAfter(exit.At) {
-			e.Cause += " No member joined afterwards in this log, so the refused consumer may still be down."
+		if exit != nil && !d.joinedAfter(exit.At) || slices.ContainsFunc(d.Faults, stayedRefused) {
+			e.Cause += " That instance ID did not rejoin in this log, so the refused consumer may still be down."
 			e.Fixes = append(answer.Describe(static, answer.RestartConsumer), e.Fixes...)
 		}
 	} else {
