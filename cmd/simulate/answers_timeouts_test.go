@@ -309,3 +309,15 @@ func TestCooperativeRebalancingIsNoAdviceForAHungSaramaHandler(t *testing.T) {
 		wantNone(t, screenOf(t, "tune", "app.toml"), "NewBalanceStrategyCooperativeSticky")
 	}
 }
+
+// A closing member can send a heartbeat after a rebalance has begun to wait for it.
+func TestAnalyzeAssumesTheUsualSessionTimeoutForSlowStaticRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale(4, 24) {
+		pods := "\npod = { kind = \"statefulset\", scheduling = { min = \"55s\", max = \"75s\" } }"
+		saveLog(t, fmt.Sprintf("seed = %d\n%s", seed+1, twelveMinutes), fleetOf("java", 5, "jvm", true)+pods,
+			eventAt("3m", "rollout", `who = "app"`, `kind = "statefulset"`))
+
+		wantAll(t, screenOf(t, "analyze", "server.log"), "assumes a 45s session timeout")
+	}
+}

@@ -31,8 +31,8 @@ func (d *diagnoser) assumedSession() time.Duration {
 		}
 	}
 	session := d.client.session
-	if least > session+tolerance { // the wait began some time after the last heartbeat
-		session = answer.RoundUp(least - tolerance)
+	if least > session+answer.DefaultHeartbeat { // a closing member can send one more heartbeat after the wait began
+		session = answer.RoundUp(least - answer.DefaultHeartbeat)
 	}
 	if most < session-tolerance {
 		return max(least, most).Round(time.Second)
