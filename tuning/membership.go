@@ -78,9 +78,15 @@ func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candida
 	return nil
 }
 
-// warnOfLocalState names the usual reason for static members, if the recommendation drops them and the scenario lacks it.
+// warnOfLocalState names what the scenario may lack if the recommendation makes restarts move partitions or tasks.
 func (s *Search) warnOfLocalState() {
 	a, base := s.report.Production, s.Study.Base.Scenario
+	mayLackVolume := func(f *scenario.Fleet) bool {
+		return remedy.HasState(f) && f.Pod == nil && f.Plan.Config.Streams.PersistentState
+	}
+	if a.Applies(answer.LeaveOnClose) && slices.ContainsFunc(s.fleets(base), mayLackVolume) {
+		s.report.Warnings = slices.Insert(s.report.Warnings, 0, answer.NeedsVolume+": without one, leaving on close can add downtime.")
+	}
 	movesForFree := func(f *scenario.Fleet) bool {
 		keepsID := f.Static && !f.RandomInstanceID && !f.SharedInstanceID && !base.IsDeployment(f)
 		return keepsID && remedy.CallbackTime(f) == 0 && remedy.CanChooseAssignor(f) // Streams has restore-time

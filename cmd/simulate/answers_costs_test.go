@@ -109,7 +109,7 @@ func TestOOMKillsNeedTheirCauseFound(t *testing.T) {
 	saveLog(t, halfAnHour, fleetOf("sarama", 4, "5s", false)+"\npod.kind = \"deployment\"",
 		eventAt("5m", "kill", `who = "app-2"`, `every = "3m"`, "times = 4", `cause = "out-of-memory"`))
 	screen := screenOf(t, "tune", "app.toml", "-q")
-	wantAll(t, screen, "FIX THE CAUSE", "Safety floor FAILS")
+	wantAll(t, screen, "FIX THE CAUSE", "Safety floor (network drop) FAILS")
 	wantNone(t, screen, "a shorter session timeout may help")
 	shareClientID(t, "sarama")
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "ind why the process died")

@@ -149,3 +149,12 @@ func TestEveryFixOfLintPutsTheVolumeBeforeLeaving(t *testing.T) {
 		}
 	}
 }
+
+func TestTuneSaysThatLeavingOnCloseNeedsAVolume(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("streams", 4, "0s", false)+"\nconfig.restore-time = \"90s\"",
+		eventAt("5m", "pause", `who = "app-2"`, `for = "70s"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), "LEAVE_GROUP", "Tasks with state need a persistent volume first")
+}

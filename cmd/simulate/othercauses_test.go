@@ -72,7 +72,7 @@ func TestTuneDoesNotMeetTheFloorAtTheCostOfTheScriptedFailover(t *testing.T) {
 		eventAt("76s", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "53s"`))
 	wantAll(t, screenOf(t, "run", "app.toml"), "session.timeout.ms=1m", "HARMFUL")
 	screen := flatOutput("tune", "app.toml", "-q")
-	wantAll(t, screen, "less downtime per partition", "retries: 10", "Safety floor FAILS passes")
+	wantAll(t, screen, "less downtime per partition", "retries: 10", "Safety floor (coordinator failover) FAILS passes")
 }
 
 func TestNamingALibraryKeepsTheScaleDownAsACandidate(t *testing.T) {

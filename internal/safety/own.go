@@ -160,7 +160,7 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 			name = "a stall as long as a callback (" + rounded(batch) + ")"
 		}
 		if revocation, _ := remedy.SlowRevocation(s, f); remedy.RevokesInThreePolls(f) {
-			name, batch = "a revocation during full batches", max(batch, revocation.Takes)
+			name, batch = "a series of full batches", max(batch, revocation.Takes)
 		}
 		do := scenario.Stall
 		if remedy.UsesEventLoop(f) && batch > remedy.LongestCallback(f) {

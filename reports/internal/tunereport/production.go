@@ -3,6 +3,7 @@ package tunereport
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -214,7 +215,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	if d := a.Daily; d != nil {
 		add("Downtime "+d.Unit(), round.Tenths(d.Current), round.Tenths(d.Chosen))
 	}
-	of("Safety floor", func(l *safety.Limits) string {
+	of(floorLabel(slices.Concat(a.Current.FailsFloor, a.Chosen.FailsFloor)), func(l *safety.Limits) string {
 		if len(l.FailsFloor) > 0 {
 			return "FAILS"
 		}
@@ -367,4 +368,17 @@ func newProductionJSON(a *safety.Assessment) *productionJSON {
 		j.Measure = new(guess(a.Undecided.Guess))
 	}
 	return j
+}
+
+// floorLabel names the kinds of the floor's faults in which a group fails.
+func floorLabel(failed []string) string {
+	switch {
+	case len(failed) == 0:
+		return "Safety floor"
+	case safety.OfBrokers(failed):
+		return "Safety floor (coordinator failover)"
+	case slices.ContainsFunc(failed, func(name string) bool { return safety.OfBrokers([]string{name}) }):
+		return "Safety floor (network drop, failover)"
+	}
+	return "Safety floor (network drop)"
 }
