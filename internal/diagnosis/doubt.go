@@ -306,7 +306,7 @@ func (d *diagnoser) healthy() findings {
 		e.Lines = d.leaves[n-1].Lines
 	}
 	if e.Name == incident.MetadataChanges.String() && TopicChange(d.Group) != "" {
-		e.Cause += " " + addedPartitions
+		e.Cause, e.Fixes = e.Cause+" "+addedPartitions, append(d.client.fixes(answer.ReadEarliest), e.Fixes...)
 	}
 	if d.planned == nil {
 		e.Candidates = nil

@@ -103,6 +103,11 @@ func hasSeriousCause(a *safety.Assessment) bool {
 // outranksEvictions reports whether a serious cause comes before the fault that evicts healthy consumers.
 func outranksEvictions(a *safety.Assessment) bool { return hasSeriousCause(a) && a.CauseEvictsNoOne() }
 
+// evictsOnlyWithJitter reports whether run shows one fault and no healthy eviction. The search varies the timing, so it can find some.
+func evictsOnlyWithJitter(a *safety.Assessment) bool {
+	return a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0 && a.Cause.Besides == ""
+}
+
 // leavesCause reports whether a recommendation leaves the scenario's cause with most of its harm.
 func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	if a.Cause == nil || a.Daily == nil || a.EndsLoop {
@@ -176,9 +181,11 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = fixCause, a.Problem+", and no timeout changes that"
 	case t.Margin != nil && t.Margin.Evicts && a.AboveLimit > 0 && outranksEvictions(a):
 		f.Title, f.Summary = fixCause, "no timeout removes that cause; another fault evicts healthy consumers"
-	case t.Margin != nil && t.Margin.Evicts && a.Better != nil && a.Cause.Blame.HealthyEvictions == 0:
+	case t.Margin != nil && t.Margin.Evicts && a.Better != nil && a.CauseEvictsNoOne():
 		f.Title, f.Summary = fixCause, tryFirst(a)+"; another fault evicts healthy consumers"
-		if a.Cause.Besides == "" { // the search varies the timing
+	case t.Margin != nil && t.Margin.Evicts && evictsOnlyWithJitter(a) && (a.Better != nil || hasSeriousCause(a)):
+		f.Title, f.Summary = fixCause, "no timeout removes that cause; some runs also evict healthy consumers"
+		if a.Better != nil {
 			f.Summary = tryFirst(a) + "; some runs also evict healthy consumers"
 		}
 	case t.Margin != nil && t.Margin.Evicts:
@@ -203,7 +210,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case unknown != "":
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && len(a.Cause.Fixes) > 0 && a.Cause.Fixes[0].ID == answer.RestartSooner:
-		f.Summary = "a restart outlasts the session timeout, but " + noChange + " helps enough"
+		if f.Summary = "a restart outlasts the session timeout, but " + noChange + " helps enough"; a.Better != nil {
+			f.Summary = "a restart outlasts the session timeout; " + tryFirst(a)
+		}
 	case a.Better != nil:
 		if f.Summary = aboutTimeouts(a); a.Cause.Blame.Stale && mayShortenSession(a) {
 			f.Summary = tryFirst(a) + "; " + measurePauses
@@ -370,9 +379,7 @@ func cure(t *tuning.Tune) string {
 // productionGain says what a recommendation cures and saves.
 func productionGain(t *tuning.Tune) string {
 	a, cured := t.Production, cure(t)
-	// The search varies the timing, so it can find evictions that the report of run does not have.
-	runEvictsNoOne := a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0 && a.Cause.Besides == ""
-	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && runEvictsNoOne
+	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && evictsOnlyWithJitter(a)
 	saved := a.Daily.Current - a.Daily.Chosen
 	less, more := rounded.Tenths(saved)+" less downtime "+a.Daily.Unit(), rounded.Tenths(-saved)+" more downtime "+a.Daily.Unit()
 	switch {
