@@ -130,7 +130,7 @@ func TestATracebackHidesNoPollTimeout(t *testing.T) {
 		}
 		save(t, "app.log", log)
 		screen := screenOf(t, "reproduce", "server.log", "app.log", "-o", fmt.Sprint(count, ".toml"))
-		wantAll(t, screen, fmt.Sprintf("The logs have %d such events", count))
+		wantAll(t, screen, fmt.Sprintf("In all, the logs have %d such events", count))
 		wantNone(t, screen, "deployment")
 	}
 }

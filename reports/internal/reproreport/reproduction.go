@@ -209,7 +209,7 @@ func (p *page) cause() {
 			text = textfmt.Capital(titles(&c)) + ": " + text
 		}
 		if c.Count > 1 {
-			text += fmt.Sprintf(" The logs have %d such events.", c.Count)
+			text += fmt.Sprintf(" In all, the logs have %d such events.", c.Count)
 		}
 		texts = append(texts, text)
 	}

@@ -75,7 +75,7 @@ func stateFacts(r *runner.Report, g *metrics.Group) (facts textfmt.Facts) {
 	}
 	facts.Add("States", strings.Join(times, ", "))
 	if len(g.Stuck) == 0 {
-		facts.Add("Stuck", "Never (threshold "+metrics.Duration(r.Scenario.StuckAfter)+")")
+		facts.Add("Stuck", "Never (threshold "+metrics.Duration(r.Scenario.StuckAfter)+" in one state)")
 		return facts
 	}
 	longest := slices.MaxFunc(g.Stuck, func(a, b metrics.Stuck) int { return cmp.Compare(a.For(), b.For()) })
