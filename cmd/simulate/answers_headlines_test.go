@@ -1,6 +1,9 @@
 package main
 
 import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -37,5 +40,27 @@ func TestAnalyzeNamesTheSettingThatKeepsTheRecordsOfNewPartitions(t *testing.T) 
 		saveLog(t, twelveMinutes, fleetOf(client, 4, "0s", false), eventAt("4m", "partitions", `topic = "t"`, "count = 16"))
 
 		wantAll(t, screenOf(t, "analyze", "server.log"), "Fix 1 Set auto.offset.reset=earliest")
+	}
+}
+
+// A planned change adds almost nothing to an outage in which no assignment can be stored, whichever groups that affects.
+func TestFailedWritesOutweighAChangeDuringThem(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 149))
+	for i := range testenv.Scale(6, 80) {
+		client := []string{"kafka-go", "streams", "java", "sarama", "librdkafka", "kafkajs"}[draw.IntN(6)*(i%2)]
+		scope, at := []string{`group = "app"`, ""}[i/2%2], fmt.Sprintf("%ds", 250+draw.IntN(80))
+		events := []string{
+			eventAt("4m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "4m"`, scope),
+			eventAt("4m", "slow-append", `append = "7s"`, `for = "4m"`, scope),
+		}[draw.IntN(2)] + []string{
+			eventAt(at, "rollout", `who = "app"`, `kind = "statefulset"`),
+			eventAt(at, "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "15s"`),
+		}[draw.IntN(2)]
+		saveApp(t, underLoad(12), fleetOf(client, 4, "1s", false)+"\npod = {}", events)
+
+		if cause, _, _ := strings.Cut(screenOf(t, "run", "app.toml", "--no-verify"), " Impact "); !strings.Contains(cause, "__consumer_offsets") {
+			t.Errorf("%s: %s\nfor\n%s", client, cause, events)
+		}
 	}
 }

@@ -186,6 +186,8 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	case verb == scenario.Scale && g.rollout != nil && scripted.To > len(g.running): // it stops no process
 	case verb == scenario.Scale || verb == scenario.RollingRestart || verb == scenario.Rollout:
 		g.rollout = o
+	case kind == answer.OffsetsWrites:
+		g.disturb(o)
 	case verb != scenario.Start:
 		g.shared = append(g.shared, o)
 	}
@@ -194,22 +196,25 @@ func (f *Fold) faultBegan(e *trace.Event) {
 // GracePeriod is what an exit is attributed to if the kubelet killed a process that closed too slowly.
 const GracePeriod = "grace period"
 
-// clusterFault notes a fault of a broker or a topic. New partitions and failing writes cause downtime at once.
+// clusterFault notes a fault of a broker or a topic.
 func (f *Fold) clusterFault(o *Occurrence, topic string) {
 	f.cluster = append(f.cluster, o)
 	if o.Kind == answer.Coordinator {
 		return
 	}
 	for name, g := range f.groups { // in any order: each group gets its own copy
-		if topic != "" && !MayRead(f.scenario, name, topic) {
-			continue
+		if topic == "" || MayRead(f.scenario, name, topic) {
+			g.disturb(new(*o))
 		}
-		own := new(*o)
-		g.shared = append(g.shared, own)
-		g.trigger(o.At, own)
-		if o.Kind == answer.OffsetsWrites { // no rebalance completes meanwhile
-			g.spans = append(g.spans, &span{of: own, since: o.At, until: o.Until})
-		}
+	}
+}
+
+// disturb notes a fault that affects all members, and that causes downtime at once.
+func (g *group) disturb(o *Occurrence) {
+	g.shared = append(g.shared, o)
+	g.trigger(o.At, o)
+	if o.Kind == answer.OffsetsWrites { // no rebalance completes meanwhile
+		g.spans = append(g.spans, &span{of: o, since: o.At, until: o.Until})
 	}
 }
 
