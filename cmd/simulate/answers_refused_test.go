@@ -45,3 +45,14 @@ func TestReproduceGivesNoStaticMemberTheNameOfAnother(t *testing.T) {
 		t.Errorf("no event names app-2 in\n%s", scenario)
 	}
 }
+
+func TestReproduceFixesSlowStaticRestartsBesideAnUndecidedFault(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, lesser := range []string{"drop", "pause"} {
+		saveLog(t, strings.Replace(twelveMinutes, "12m", "24m", 1), fleetOf("librdkafka", 6, "70s", true)+consumerProtocolKey+"\npod = {}",
+			eventAt("4m", lesser, `who = "app-1"`, `for = "90s"`)+eventAt("10m", "rollout", `who = "app"`, `kind = "statefulset"`))
+
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "Fix Restart static members", "Try A Remove group.instance.id")
+	}
+}

@@ -111,7 +111,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	}
 	best, decided := r.Fixes[0].Effect, len(r.Current) == 1
 	// If the logs cannot decide, finding the fault comes before a fix that only softens its evictions.
-	causeOpen := !decided && !slowComesFirst(r)
+	causeOpen := !decided && !slowComesFirst(r) && !deploymentComesFirst(r)
 	leavesEvictions := causeOpen && slices.ContainsFunc(r.Current, func(now reproduce.Outcome) bool {
 		return slices.ContainsFunc(r.Fixes[0].Outcomes, func(o reproduce.Outcome) bool { return o.Fault == now.Fault && caveat(now, o) != "" })
 	})
@@ -328,8 +328,13 @@ func testsOnlyLateRejoins(r *reproduce.Reproduction) bool {
 
 // outlastsSessions reports whether the likeliest cause is a deployment whose static members return too late.
 func outlastsSessions(r *reproduce.Reproduction) bool {
-	expired := len(r.Causes) > 0 && slices.Equal(r.Causes[0].Faults, []incident.FaultKind{incident.FaultDeployment, incident.FaultRestart})
-	return expired && firstDetail(r) == incident.NoDetail && tested(r, answer.Dynamic)
+	mayBeKilled := len(r.Causes) > 0 && slices.Equal(r.Causes[0].Faults, []incident.FaultKind{incident.FaultDeployment, incident.FaultRestart})
+	return (mayBeKilled || deploymentComesFirst(r)) && firstDetail(r) == incident.NoDetail && tested(r, answer.Dynamic)
+}
+
+// deploymentComesFirst reports whether a deployment is the only candidate for the first cause. It evicts no healthy consumer.
+func deploymentComesFirst(r *reproduce.Reproduction) bool {
+	return firstCauseDecided(r) && headlineFault(r) == incident.FaultDeployment
 }
 
 // omitsHealthyEviction reports whether the only tested run evicts no healthy consumer, although a lesser cause may have.
