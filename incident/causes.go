@@ -279,7 +279,7 @@ func (g *group) failedFor(r *round) CauseKind {
 	switch {
 	case r.From == CompletingRebalance:
 		return NeverSynced
-	case last != nil && last.After == logs.GroupLoaded:
+	case last != nil && last.missedLoad():
 		return CoordinatorMoved
 	}
 	return SessionTimeouts

@@ -45,7 +45,7 @@ func (g *group) stuckCause(s *Stuck, out *Group) CauseKind {
 		case e.Member != last || e.Cause != trace.SessionExpired:
 		case e.Replaced:
 			return Restarts
-		case e.After == logs.GroupLoaded:
+		case e.missedLoad():
 			return CoordinatorMoved
 		default:
 			return SessionTimeouts

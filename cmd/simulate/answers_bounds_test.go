@@ -104,3 +104,27 @@ func TestReproduceOffersNoSessionTimeoutThatTheAbsenceOutlasts(t *testing.T) {
 		}
 	}
 }
+
+// A log shows no heartbeats, so the load of the group can be the last sign of a member for hours.
+func TestAnExpiryLongAfterAFailoverIsNotItsEffect(t *testing.T) {
+	t.Chdir(t.TempDir())
+	failover := eventAt("2m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "1m"`)
+	for _, scaleUp := range []string{"", eventAt("9m01s", "scale", `who = "app"`, "to = 5")} {
+		saveLog(t, twelveMinutes, fleetOf("java", 4, "0s", false), failover+eventAt("9m", "kill", `who = "app-2"`)+scaleUp)
+
+		for _, c := range groupIn(t, "server.log").Causes {
+			if c.Kind == incident.CoordinatorMoved && (c.Rebalances > 0 || len(c.Lines) > 1) {
+				t.Errorf("with %q, the failover explains %d rebalances and %d lines, want only its own line", scaleUp, c.Rebalances, len(c.Lines))
+			}
+		}
+	}
+}
+
+func TestACallbackEndsWithItsProcess(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("java", 6, "jvm", false)+"\non-revoke = \"50s\"", rolloutOf("deployment"))
+
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+	wantAll(t, screen, "in its revoke callback from", "killed when its grace period expired")
+	wantNone(t, screen, "callback for 50s")
+}
