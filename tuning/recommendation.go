@@ -79,7 +79,7 @@ func (s *Search) describeAdvice(best *candidate) {
 		if c := &f.Plan.Config; s.automatic && c.ConsumerProtocol && strings.Contains(then.Broker.Consumer.Assignors, "uniform") &&
 			strings.HasPrefix(cmp.Or(c.RemoteAssignor, then.Broker.Consumer.Assignors), "range") {
 			r.Untested = appendNew(r.Untested, "the range assignor was kept, because co-partitioned topics need it. "+
-				"If you have none, use simulate sweep --param group.remote.assignor=range,uniform")
+				"If you have none, use simulate sweep SCENARIO --param group.remote.assignor=range,uniform")
 		}
 		losesState := s.blames(answer.Deployment) && then.IsDeployment(f) && safety.HasDeployment(then, s.group()) &&
 			f.Plan.Config.Streams.RestoreTime > 0 // a rollout discards that of the standbys too

@@ -124,7 +124,7 @@ func (s *Search) loadWith(changes []string) (_ runner.Loaded, err error) {
 
 // notSearched returns the warning about a framework's setting that the search does not vary.
 func notSearched(key, values string) string {
-	return key + " was not searched and can matter more. Compare it with simulate sweep --param " + key + "=" + values + "."
+	return key + " was not searched and can matter more. Compare it with simulate sweep SCENARIO --param " + key + "=" + values + "."
 }
 
 const untestedPoll = "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day) and let it outlast the run."

@@ -39,7 +39,7 @@ type Occurrence struct {
 	During    answer.Fault  // of a failed liveness probe: the fault or long batch that failed it, or ""
 	Overdue   bool          // of an exit: the grace period expired, so the kubelet killed the process
 	Busy      answer.Fault  // the work that kept the process from closing within its grace period
-	CutShort  clock.Time    // when the process exited, if that ended a stall, pause or batch early; otherwise 0
+	CutShort  clock.Time    // when the process exited, if that ended a stall, pause, batch or callback early; otherwise 0
 	Probed    bool          // a liveness probe caused that exit
 	Deserted  time.Duration // for how long no process of the group ran after this exit
 	Downtime  time.Duration

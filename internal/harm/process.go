@@ -161,7 +161,7 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 	}
 	obstacle := p.keptFromLeaving(e, f.fleetOf(p))
 	for _, o := range append(slices.Clip(p.faults), p.longWork) {
-		endsWithProcess := o != nil && (o.Kind == answer.Stall || o.Kind == answer.Pause || o.Kind == answer.SlowBatch)
+		endsWithProcess := o != nil && slices.Contains([]answer.Fault{answer.Stall, answer.Pause, answer.SlowBatch, answer.SlowCallback}, o.Kind)
 		if endsWithProcess && o.Until > e.At && o.For() > 0 && o.CutShort == 0 {
 			o.CutShort, o.Probed = e.At, exit.Kind == answer.LivenessProbe
 		}
