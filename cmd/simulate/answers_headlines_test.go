@@ -64,3 +64,29 @@ func TestFailedWritesOutweighAChangeDuringThem(t *testing.T) {
 		}
 	}
 }
+
+func TestAnalyzeShowsEachCoordinatorMoveBesideAnotherIncident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	move := func(at string, graceful bool) string {
+		return eventAt(at, "broker-restart", `broker = "coordinator(app)"`, fmt.Sprintf("graceful = %t", graceful), `down = "1m"`)
+	}
+	for _, protocol := range []string{"", consumerProtocolKey} {
+		for moves, want := range map[string]string{
+			move("2m", false):                   "2 coordinator move 00:02:",
+			move("1m", true) + move("5m", true): "Routine Coordinator move (",
+		} {
+			saveLog(t, twelveMinutes, fleetOf("java", 4, "0s", false)+protocol, moves+eventAt("9m", "kill", `who = "app-2"`))
+
+			screen := screenOf(t, "analyze", "server.log")
+			wantAll(t, screen, "EVICTION", want)
+			wantNone(t, screen, "Coordinator move (00:")
+		}
+	}
+}
+
+func TestRunSaysThatDowntimeOmitsTheWaitForCommits(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(12), fleetOf("spring", 3, "0s", false), eventAt("4m", "slow-append", `append = "8s"`, `for = "4m"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "COMMITS FAILING", "stops processing, which the downtime omits")
+}

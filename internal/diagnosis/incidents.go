@@ -219,6 +219,11 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	d.measure(all, faults)
 	if d.moved != nil && all[0].Title != d.moved.Title {
 		in := d.newIncident(d.moved.Title, d.fault(incident.SymptomCoordinator).At)
+		for _, load := range d.loads() {
+			if load.At > in.Starts[0] && !d.ClientView { // each client logs the same move
+				in.Count, in.Starts = in.Count+1, append(in.Starts, load.At)
+			}
+		}
 		in.Routine, in.Findings = true, foundAt(in.Starts[0], finding.NoProblem, "got a new coordinator", *d.moved)
 		all = append(all, in)
 	}
@@ -294,7 +299,7 @@ func (d *diagnoser) ownCause(f *finding.Finding) bool {
 	if leftForGap || toldByLead || d.precedesSelfFencing(f) {
 		return false
 	}
-	return f.Root || d.isLesserSwings(f) || f.Rank > 0 && f.Rank != d.findings[0].Rank && f.Verdict != finding.Frequent
+	return f.Root || d.isLesserSwings(f) || d.isUnrelatedMove(f) || f.Rank > 0 && f.Rank != d.findings[0].Rank && f.Verdict != finding.Frequent
 }
 
 // eventful reports whether an episode shows more than a start, a stop or the loading of an idle group.

@@ -111,6 +111,17 @@ func (d *diagnoser) unharmedByMoves() bool {
 	return len(d.Clients) == 0 && d.lostMembers() == 0 && settled && !slices.ContainsFunc(d.Faults, d.disruptiveLoad)
 }
 
+// loads returns the faults in which the group lost its coordinator, or a broker loaded it.
+func (d *diagnoser) loads() []incident.Fault {
+	return d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
+}
+
+// isUnrelatedMove reports whether a finding is about loads in a broker's log that none of the group's other faults followed.
+func (d *diagnoser) isUnrelatedMove(f *finding.Finding) bool {
+	loads := d.loads()
+	return f.Verdict == finding.CoordinatorLost && len(d.Clients) == 0 && len(loads) > 0 && !slices.ContainsFunc(loads, d.disruptiveLoad)
+}
+
 // disruptiveLoad reports whether a fault is a load of the group that disturbed it.
 func (d *diagnoser) disruptiveLoad(f incident.Fault) bool {
 	return f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
@@ -139,7 +150,7 @@ func (d *diagnoser) briefMoves() *finding.Explanation {
 		}
 		moves, longest = moves+1, max(longest, s.For())
 	}
-	loads := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
+	loads := d.loads()
 	for _, f := range loads {
 		// The previous coordinator can log its unload after the load, and the history then has no gap.
 		if unloadedLate := f.Decisive != (logs.Place{}); unloadedLate && !d.disruptiveLoad(f) {
