@@ -309,7 +309,8 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		all = append(all, "The results for network loss hold only for kafka-go. Give --client.")
 	}
 	if !r.Routine && setting(r, "restore-time", "assumed") != "" {
-		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")
+		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout, but only with a persistent "+
+			"volume. To test them, give --set restore-time.")
 	}
 	return strings.Join(all, " ")
 }

@@ -240,15 +240,15 @@ func (g *group) coordinatorMoved(fault *harm.Fault) *answer.Finding {
 	return f
 }
 
-// commitsFailed reports a time in which the coordinator could store no offsets. Consumers work on, so it adds no downtime.
+// commitsFailed reports a time in which the coordinator could store no offsets. Consumers keep their partitions, so it adds no downtime.
 func (g *group) commitsFailed(fault *harm.Fault) *answer.Finding {
 	for _, o := range fault.Occurrences {
 		if length := min(o.Itself().Until, g.report.At).Sub(o.At); o.Rejects && length >= harm.Noticeable && g.Assigned {
 			brief := "could not commit offsets for " + textfmt.Duration(length)
-			return &answer.Finding{
-				Level: answer.Warn, Title: commitsTitle, Summary: g.name + " " + brief, Brief: brief,
-				Cause: []string{g.happened(o), "A crash or a rebalance meanwhile delivers all records since the last commit again."},
-			}
+			return &answer.Finding{Level: answer.Warn, Title: commitsTitle, Summary: g.name + " " + brief, Brief: brief, Cause: []string{
+				g.happened(o), "A consumer that waits for each commit stops processing, which the downtime omits.",
+				"A crash or a rebalance meanwhile delivers all records since the last commit again.",
+			}}
 		}
 	}
 	return nil
