@@ -424,10 +424,11 @@ func lasts(what string, d random.Distribution) string {
 	if d.IsConstant() {
 		return what + " takes " + in(rare(d))
 	}
-	if longest := rare(d); longest >= 10*time.Second { // its milliseconds mean nothing
-		return "p99.9 of " + what + " is " + in(longest.Round(100*time.Millisecond))
+	longest := rare(d)
+	if longest >= 10*time.Second { // its milliseconds mean nothing
+		longest = longest.Round(100 * time.Millisecond)
 	}
-	return "p99.9 of " + what + " is " + in(rare(d))
+	return "p99.9 of " + what + " is " + in(longest)
 }
 
 // in writes a duration to the millisecond.

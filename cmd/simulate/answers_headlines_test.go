@@ -70,7 +70,7 @@ func TestAnalyzeShowsEachCoordinatorMoveBesideAnotherIncident(t *testing.T) {
 	move := func(at string, graceful bool) string {
 		return eventAt(at, "broker-restart", `broker = "coordinator(app)"`, fmt.Sprintf("graceful = %t", graceful), `down = "1m"`)
 	}
-	for _, protocol := range []string{"", consumerProtocolKey} {
+	for _, protocol := range []string{"", withKIP848} {
 		for moves, want := range map[string]string{
 			move("2m", false):                   "2 coordinator move 00:02:",
 			move("1m", true) + move("5m", true): "Routine Coordinator move (",

@@ -9,8 +9,6 @@ import (
 	"simulate/internal/testenv"
 )
 
-const consumerProtocolKey = "\nconfig.group.protocol = \"consumer\""
-
 // Other members can join later. The refused consumer is back only if its own instance ID is.
 func TestLogsShowWhetherARefusedConsumerIsStillDown(t *testing.T) {
 	t.Chdir(t.TempDir())
@@ -24,7 +22,7 @@ func TestLogsShowWhetherARefusedConsumerIsStillDown(t *testing.T) {
 		if !staysDown {
 			events += eventAt("250s", "kill", `who = "app-2"`) + eventAt(fmt.Sprintf("%ds", 260+draw.IntN(200)), "start", `who = "app-2"`)
 		}
-		saveLog(t, twelveMinutes, fleetOf(client, 5, "1s", true)+consumerProtocolKey, events)
+		saveLog(t, twelveMinutes, fleetOf(client, 5, "1s", true)+withKIP848, events)
 
 		for _, args := range [][]string{{"analyze", "server.log"}, {"reproduce", "server.log", "-o", "incident.toml"}} {
 			screen := screenOf(t, args...)
@@ -38,7 +36,7 @@ func TestLogsShowWhetherARefusedConsumerIsStillDown(t *testing.T) {
 // Members of the consumer protocol join in the order of their boots, and only their instance IDs name them.
 func TestReproduceGivesNoStaticMemberTheNameOfAnother(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveLog(t, twelveMinutes, fleetOf("java", 6, "spring-boot", true)+consumerProtocolKey, eventAt("5m", "kill", `who = "app-2"`))
+	saveLog(t, twelveMinutes, fleetOf("java", 6, "spring-boot", true)+withKIP848, eventAt("5m", "kill", `who = "app-2"`))
 
 	_, scenario := reproduced(t)
 	if !strings.Contains(scenario, `who = "app-2"`) && !strings.Contains(scenario, "# app-2 in the logs") {
@@ -50,7 +48,7 @@ func TestReproduceFixesSlowStaticRestartsBesideAnUndecidedFault(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, lesser := range []string{"drop", "pause"} {
-		saveLog(t, strings.Replace(twelveMinutes, "12m", "24m", 1), fleetOf("librdkafka", 6, "70s", true)+consumerProtocolKey+"\npod = {}",
+		saveLog(t, strings.Replace(twelveMinutes, "12m", "24m", 1), fleetOf("librdkafka", 6, "70s", true)+withKIP848+"\npod = {}",
 			eventAt("4m", lesser, `who = "app-1"`, `for = "90s"`)+eventAt("10m", "rollout", `who = "app"`, `kind = "statefulset"`))
 
 		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "Fix Restart static members", "Try A Remove group.instance.id")

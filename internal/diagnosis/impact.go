@@ -21,7 +21,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	othersConsume := countsAll && len(d.Stuck) == 0 && isCooperative(d.Group)
 	anchors := slices.Clone(faults)
 	if headline.Verdict == finding.CoordinatorLost && len(faults[0]) == 0 && d.unharmedByMoves() {
-		anchors[0] = d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
+		anchors[0] = d.loads()
 	}
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
