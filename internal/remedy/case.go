@@ -162,6 +162,14 @@ func (x Subject) returnsWithNewID() bool {
 	return slices.ContainsFunc(x.Scenario.Events, setsID) && slices.ContainsFunc(x.Fault.Removals, expiredAfterReturn)
 }
 
+// shouldFailOver reports whether a fault of some length is too long for a session timeout to outlast it.
+func shouldFailOver(f *scenario.Fleet, kind answer.Fault, length time.Duration) bool {
+	if kind == answer.Network {
+		return answer.IsOutage(length, f.Plan.Config.HeartbeatInterval)
+	}
+	return (kind == answer.Pause || kind == answer.SlowBatch && !SilentInStall(f)) && length >= answer.HangingPause
+}
+
 // Case returns the circumstances that decide the fixes for the subject's fault.
 func (x Subject) Case() answer.Case {
 	fault, worst := x.Fault, x.Fault.Worst()
@@ -223,8 +231,7 @@ func (x Subject) Case() answer.Case {
 		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) || x.lostNode() || fault.Kind == answer.Crash && LeaveKey(f) != ""
 		connectionLost := fault.Kind == answer.Network || fault.Kind == answer.Coordinator
 		c.GivesUpID = f.Plan.Client == "kafka-go" && connectionLost && c.SessionExpired && f.Plan.Config.SessionTimeout >= kafkaGoPatience
-		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval) ||
-			(fault.Kind == answer.Pause || fault.Kind == answer.SlowBatch && !SilentInStall(f)) && fault.Longest() >= answer.HangingPause
+		c.Outage = shouldFailOver(f, fault.Kind, fault.Longest())
 		exposure := Expose(x.Scenario, f, Usual)
 		evictsHealthy := func(e metrics.Eviction) bool { return e.Healthy && harm.BySession(e) }
 		c.ShortSession = f.Plan.Config.SessionTimeout <= exposure.leastSession(x.Scenario, f) || slices.ContainsFunc(x.Group.Evictions, evictsHealthy)

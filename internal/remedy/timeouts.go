@@ -128,7 +128,7 @@ func (z *sizer) longestBesideOutage() (longest time.Duration) {
 		return 0
 	}
 	for _, r := range z.Subject.Fault.Removals {
-		if r.Healthy && r.Of.Verb != string(scenario.Delay) && r.Of.For() <= raisablePause {
+		if r.Healthy && r.Of.Verb != string(scenario.Delay) && !shouldFailOver(z.fleet, z.Fault, r.Of.For()) {
 			longest = max(longest, r.Of.For())
 		}
 	}
