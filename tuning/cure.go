@@ -30,7 +30,9 @@ func (s *Search) cure(ctx context.Context, c *candidate, a *safety.Assessment) *
 			continue
 		}
 		switch next := s.cureCheck(ctx, c, i); {
-		case next == nil || s.objection(ctx, c, next).reason != "":
+		case next == nil:
+		case s.objection(ctx, c, next).reason != "":
+			a.Conflicting = appendNew(a.Conflicting, s.checks(c)[i].Name)
 		case s.leavesItToProbe(ctx, next, i):
 			a.ProbeKills = true
 		case s.harmful(ctx, c, next, i):

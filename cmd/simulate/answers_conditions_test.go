@@ -97,7 +97,7 @@ topic = [{ name = "t", partitions = 12, rate = "60/s" }]`, fleetOf("aiokafka", 4
 
 	screen := screenOf(t, "tune", "app.toml")
 
-	wantAll(t, screen, "A longer timeout does not repair the brokers' writes")
+	wantAll(t, screen, "A longer timeout avoids many of them, but does not repair the brokers' writes")
 	wantNone(t, screen, "prolongs")
 }
 

@@ -45,7 +45,7 @@ func whyIncurable(a *safety.Assessment) (why string, rejected bool) {
 	case a.Costly && a.Cause != nil && a.Cause.Problem() == string(answer.CrashLoop):
 		return "A longer timeout would prolong each crash, so end the crash loop and tune again.", true
 	case a.Costly && a.AwaitsBrokers():
-		return "A longer timeout does not repair the brokers' writes.", true
+		return "A longer timeout avoids many of them, but does not repair the brokers' writes.", true
 	case a.Costly:
 		longer := "A longer"
 		if a.Applies(answer.RaiseSession) || a.Applies(answer.RaisePoll) {
@@ -54,6 +54,8 @@ func whyIncurable(a *safety.Assessment) (why string, rejected bool) {
 		return longer + " timeout was rejected, because it prolongs the scenario's outages.", true
 	case a.PartlyCurable:
 		return "A longer timeout prevents some of them, but adds downtime in the scenario.", false
+	case a.Cause != nil && !slices.ContainsFunc(a.Incurable, func(name string) bool { return !slices.Contains(a.Conflicting, name) }):
+		return "The settings that would do so are unsafe in another test. " + otherFaultFirst, true
 	case safety.OfBrokers(a.Incurable):
 		return "The client gives up its member ID, or does not reach the new coordinator in time.", false
 	case a.GivesUpID:

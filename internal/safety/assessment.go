@@ -51,11 +51,12 @@ type Assessment struct {
 	Tight       time.Duration // a shorter session timeout that also ends the evictions, but has no margin; or 0
 	AboveLimit  time.Duration // the session timeout that would outlast the longest pause, if the brokers refuse it; or 0
 
-	PartlyCurable    bool   // a longer timeout would prevent some evictions, but the judge finds it harmful in the script's failover
-	Hangs            bool   // a consumer of the script never polls again, and no shorter poll interval was tested
-	ByChance         bool   // the change may only let a scripted fault miss its member
-	Overridden       string // a setting that an event changes, so that the search cannot vary its timeouts; or ""
-	UndecidedSession string // why the scenario cannot decide the session timeout; "" if it can
+	Conflicting      []string // the faults whose cure is unsafe in another test
+	PartlyCurable    bool     // a longer timeout would prevent some evictions, but the judge finds it harmful in the script's failover
+	Hangs            bool     // a consumer of the script never polls again, and no shorter poll interval was tested
+	ByChance         bool     // the change may only let a scripted fault miss its member
+	Overridden       string   // a setting that an event changes, so that the search cannot vary its timeouts; or ""
+	UndecidedSession string   // why the scenario cannot decide the session timeout; "" if it can
 
 	WaitsLongForCrashes bool // the scenario's crashes last over twice the default session timeout, and it has no pause
 

@@ -180,6 +180,8 @@ func (g *group) misleadingFigure(fault *harm.Fault) string {
 		return "The group is in Reconciling while a static member is away, but no other member waits."
 	case f != nil && fault.Kind == answer.DiscardedJoin && f.Plan.Processing.Quantile(remedy.Usual) > 0:
 		return "The scenario's processing time also follows empty polls. If yours does not, use per-record."
+	case g.commitsFailed(fault) != nil && g.Records != nil && 2*fault.Downtime < time.Duration(g.Partitions)*fault.Longest():
+		return "A consumer that waits for each commit stops processing, which the downtime omits."
 	case f == nil || g.worstOutage(fault).Partitions == 0:
 	case g.idlesOwnTopics(fault, f):
 		return "Most of the downtime is on the topics of " + textfmt.Short(f.Name) + ", which no consumer reads while it is down."

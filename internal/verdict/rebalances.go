@@ -245,10 +245,10 @@ func (g *group) commitsFailed(fault *harm.Fault) *answer.Finding {
 	for _, o := range fault.Occurrences {
 		if length := min(o.Itself().Until, g.report.At).Sub(o.At); o.Rejects && length >= harm.Noticeable && g.Assigned {
 			brief := "could not commit offsets for " + textfmt.Duration(length)
-			return &answer.Finding{Level: answer.Warn, Title: commitsTitle, Summary: g.name + " " + brief, Brief: brief, Cause: []string{
-				g.happened(o), "A consumer that waits for each commit stops processing, which the downtime omits.",
-				"A crash or a rebalance meanwhile delivers all records since the last commit again.",
-			}}
+			return &answer.Finding{
+				Level: answer.Warn, Title: commitsTitle, Summary: g.name + " " + brief, Brief: brief,
+				Cause: []string{g.happened(o), "A crash or a rebalance meanwhile delivers all records since the last commit again."},
+			}
 		}
 	}
 	return nil

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// An absence that should fail over must not hide the timeout that covers a shorter one.
+func TestALongAbsenceHidesNoTimeoutForAShorterPause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 151))
+	for range testenv.Scale(1, 10) {
+		events := eventAt("4m", "pause", `who = "app-2"`, fmt.Sprintf(`for = "%ds"`, 55+draw.IntN(50))) +
+			eventAt("14m", "pause", `who = "app-4"`, fmt.Sprintf(`for = "%ds"`, 300+draw.IntN(120)))
+		saveApp(t, strings.Replace(twelveMinutes, "12m", "26m", 1), fleetOf("java", 4, "0s", draw.IntN(2) == 0), events)
+
+		wantAll(t, screenOf(t, "run", "app.toml"), "A) session.timeout.ms=")
+	}
+}
+
+func TestTuneSaysWhenTheCauseRulesOutACureForTheFloor(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "brokers.count = 3\n"+underLoad(14), fleetOf("kafkajs", 4, "2s", false),
+		eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "30s"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), "(safety floor). The settings that would do so are unsafe in another test. Fix the cause")
+	wantAll(t, screenOf(t, "tune", "app.toml", "--set", "event.1.graceful=true"), "(coordinator failover) FAILS passes")
+}
+
+func TestRunSaysThatDowntimeOmitsTheWaitForCommitsInAStuckRebalance(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(12), fleetOf("franz-go", 4, "0s", false),
+		eventAt("4m", "slow-append", `append = "8s"`, `for = "4m"`)+eventAt("5m", "scale", `who = "app"`, "to = 5"))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "STUCK REBALANCE", "stops processing, which the downtime omits")
+}
