@@ -321,3 +321,15 @@ func TestAnalyzeAssumesTheUsualSessionTimeoutForSlowStaticRestarts(t *testing.T)
 		wantAll(t, screenOf(t, "analyze", "server.log"), "assumes a 45s session timeout")
 	}
 }
+
+// A member in a slow callback sends heartbeats until it is killed, so the wait for it is longer than its session.
+func TestAnalyzeAssumesNoLongerSessionTimeoutForMembersThatWereBusy(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 157))
+	for range testenv.Scale(3, 30) {
+		fleet := fleetOf("java", 3+draw.IntN(8), "jvm", false) + fmt.Sprintf("\non-revoke = \"%ds\"", 35+draw.IntN(55))
+		saveLog(t, twelveMinutes, fleet, rolloutOf("deployment"))
+
+		wantAll(t, screenOf(t, "analyze", "server.log"), "assumes a 45s session timeout")
+	}
+}

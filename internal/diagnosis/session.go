@@ -23,11 +23,16 @@ func (d *diagnoser) assumedSession() time.Duration {
 			most = min(most, e.Silent)
 		}
 	}
+	var waitBegan logs.Instant
 	for i := range d.Faults {
 		f := &d.Faults[i]
 		mayBeBusy := f.Kinds[0] == incident.FaultSlow // it then keeps sending heartbeats while a rebalance waits for it
-		if f.Symptom == incident.SymptomExpired && !mayBeBusy && !f.Inferred && !d.ClientView {
-			least = max(least, d.waitForExpiry(f))
+		if f.Symptom != incident.SymptomExpired || mayBeBusy || f.Inferred || d.ClientView {
+			continue
+		}
+		// A member that expires later in the same wait may have been busy, and was then killed.
+		if wait := d.waitForExpiry(f); f.At.Add(-wait) != waitBegan {
+			least, waitBegan = max(least, wait), f.At.Add(-wait)
 		}
 	}
 	session := d.client.session
