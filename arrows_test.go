@@ -118,7 +118,7 @@ var arrows = map[string][]string{
 	"internal/cluster": {"incident/logs", "internal/progress", "internal/snapshot", "sim/assignors", "sim/coordinator", "sim/scenario", "sim/wire"},
 
 	"cmd/simulate": {
-		"internal/project", "internal/sourcecode",
+		"internal/project", "internal/recommendation", "internal/sourcecode",
 		"internal/cluster", "internal/conclusion", "internal/diagnosis", "internal/gclog", "internal/measure", "internal/site", "internal/snapshot",
 		"internal/bounded", "internal/textfmt", "internal/verdict", "internal/progress", "advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",
 		"sim/...", "starter", "tuning",

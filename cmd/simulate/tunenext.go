@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"simulate/check"
+	"simulate/internal/recommendation"
 	"simulate/internal/textfmt"
 	"simulate/reports"
 	"simulate/tuning"
@@ -31,7 +32,7 @@ func (f *tuneFlags) next(c *cobra.Command, source check.Source, r *reports.Tune,
 		return nextLines("run", textfmt.ShellWord(f.out))
 	case r.Production.IsDaily() && r.Production.Better != nil && !f.fromConfiguration:
 		return f.nextDiff(name, r.Production.Better.Changes...)
-	case r.Command != nil && !r.Production.CauseComesFirst():
+	case r.Command != nil && !recommendation.CauseComesFirst(r):
 		return again("--apply")
 	case r.Protocols != nil && r.Protocols.Migrate, f.report != "":
 		return again("--verbose")

@@ -243,6 +243,11 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	return f
 }
 
+// CauseComesFirst reports whether the headline says to fix the scenario's cause before or instead of a recommended change.
+func CauseComesFirst(t *tuning.Tune) bool {
+	return t.Production != nil && t.Production.Cause != nil && comesFirst(t, t.Production) != ""
+}
+
 // comesFirst says what to do before or instead of a recommended change, or returns "".
 func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 	switch {
