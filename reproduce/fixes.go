@@ -268,12 +268,13 @@ func (f *Fix) misplaced(o Outcome) bool {
 	return false
 }
 
-// delaysFailover reports whether a longer session keeps the partitions of processes that exited idle for far longer. Any
-// eviction that it avoids then belongs to another fault.
+// delaysFailover reports whether a longer session keeps the partitions of processes that exited idle for far longer, or gains
+// nothing for them. Any eviction that it avoids then belongs to another fault.
 func (r *Reproduction) delaysFailover(f *Fix, current, fixed Outcome) bool {
 	exitsComeFirst := len(r.Causes) > 0 && len(r.Causes[0].Faults) == 1 && !transient(r.Causes[0].Faults[0])
 	exits := exitsComeFirst || current.Fault == incident.FaultRestart
-	return f.ID == string(answer.RaiseSession) && exits && 2*fixed.Downtime > 3*current.Downtime
+	futile := current.HealthyEvictions == 0 && 10*fixed.Downtime > 9*current.Downtime && 2*fixed.Rebalances > current.Rebalances
+	return f.ID == string(answer.RaiseSession) && exits && (2*fixed.Downtime > 3*current.Downtime || futile)
 }
 
 // overall returns the effect over all hypotheses.

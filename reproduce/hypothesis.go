@@ -42,6 +42,9 @@ func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
 	if slices.Contains(f.Kinds, h.kind) && !bystander {
 		return h.kind
 	}
+	if f.Symptom == incident.SymptomReplaced { // a stall in place of that restart would outweigh the fault under test
+		return f.Kinds[0]
+	}
 	if f.Kinds[0] == incident.FaultCrash && h.kind == incident.FaultRestart { // a pause would make a longer session seem to help
 		return incident.FaultCrash
 	}

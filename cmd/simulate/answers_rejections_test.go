@@ -25,7 +25,7 @@ func TestALongAbsenceHidesNoTimeoutForAShorterPause(t *testing.T) {
 func TestTuneSaysWhenTheCauseRulesOutACureForTheFloor(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, "brokers.count = 3\n"+underLoad(14), fleetOf("kafkajs", 4, "2s", false),
+	saveApp(t, twelveMinutes, fleetOf("kafkajs", 4, "2s", false),
 		eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "30s"`))
 
 	wantAll(t, screenOf(t, "tune", "app.toml"), "(safety floor). The settings that would do so are unsafe in another test. Fix the cause")
@@ -38,4 +38,46 @@ func TestRunSaysThatDowntimeOmitsTheWaitForCommitsInAStuckRebalance(t *testing.T
 		eventAt("4m", "slow-append", `append = "8s"`, `for = "4m"`)+eventAt("5m", "scale", `who = "app"`, "to = 5"))
 
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "STUCK REBALANCE", "stops processing, which the downtime omits")
+}
+
+func TestTuneSaysThatItDoesNotWaitForAServiceThatIsDown(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(16), fleetOf("spring", 3, "0s", false), eventAt("4m", "stall", `who = "app"`, `for = "6m30s"`, `cause = "dependency"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "A longer timeout avoids them, but only waits for the service that is down")
+	wantNone(t, screen, "prolongs the scenario's outages")
+}
+
+func TestReproduceInventsNoStallForAStaticRestartBesideAnotherFault(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, strings.Replace(twelveMinutes, "12m", "24m", 1), fleetOf("streams", 4, "3s", true),
+		eventAt("6m", "restart", `who = "app-1"`, "graceful = false", `down = "5s"`)+
+			eventAt("14m", "restart", `who = "app-3"`, "graceful = false", `down = "5m"`))
+
+	if _, scenario := reproduced(t); strings.Contains(scenario, `"stall"`) || !strings.Contains(scenario, `"pause"`) {
+		t.Errorf("want a pause and no stall in\n%s", scenario)
+	}
+}
+
+func TestReproduceOffersNoLongerSessionThatGainsNothingForRestarts(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "25m"
+topic = [{ name = "emails", partitions = 6, rate = "12/s" }]
+event = [{ at = "5m", do = "stop", who = "mailer" }, { at = "9m", do = "start", who = "mailer" }]
+[[fleet]]
+name = "mailer"
+client = "kafkajs"
+topics = ["emails"]
+count = 3
+start.every = "400ms"
+per-record = "120ms"
+config.eachBatch = true`)
+	saveLogOfApp(t)
+
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "find why the process died. slow-processing", "a handler needs --client")
 }

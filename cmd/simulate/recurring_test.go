@@ -257,7 +257,7 @@ func TestTheHighestOrdinalsSuggestAScaleDown(t *testing.T) {
 	} {
 		saveLog(t, tenHours, fleetOf("java", 5, "2s", true), events)
 		for _, page := range []string{screenOf(t, "analyze", "server.log"), screenOf(t, "reproduce", "server.log", "-o", "incident.toml")} {
-			if strings.Contains(page, "scale-down of a StatefulSet") != want || strings.Contains(page, "If it was crash") && want {
+			if strings.Contains(page, "scale-down of a StatefulSet") != want || strings.Contains(page, "If it was the crash") && want {
 				t.Errorf("%s: %s", events, page)
 			}
 		}
@@ -298,7 +298,7 @@ config.partition.assignment.strategy = "cooperative-sticky"`, events)
 		}
 	}
 	// No run of the Java client fences itself. That leaves a run with a second process, which is no evidence for one.
-	wantAll(t, screenOf(t, "reproduce", "server.log", "--client", "java", "-o", "incident.toml"), "Fix If it was network loss, fix")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "--client", "java", "-o", "incident.toml"), "Fix If it was the network loss, fix")
 }
 
 func TestOneUnluckyPodIsNoCrashLoop(t *testing.T) {

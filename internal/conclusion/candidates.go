@@ -26,7 +26,8 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		} else if h.Fault == incident.FaultSlow && !clientOf(r).HasPollTimeout() {
 			c.Signs = "duration of a batch or a callback"
 		}
-		if !h.Fits && c.Signs == incident.SlowHandlerCheck {
+		inHandler := h.Fault == incident.FaultSlow && firstDetail(r) == faultdetail.Handler && library(r) == ""
+		if !h.Fits && (inHandler || c.Signs == incident.SlowHandlerCheck) {
 			c.Mismatch = "Its run did not match the log; a handler needs --client."
 		} else if !h.Fits {
 			c.Mismatch = "Its run did not match the log."

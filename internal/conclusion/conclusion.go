@@ -141,7 +141,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	switch helps, cure := best == reproduce.Helps, cures[firstDetail(r)]; {
 	case inventsProcess:
 		likeliest := r.Causes[0].Faults[0]
-		a.Repair = "if it was " + likeliest.Title() + ", " + repair(r, likeliest)
+		a.Repair = "if it was the " + likeliest.Title() + ", " + repair(r, likeliest)
 		a.Withheld = "The table holds only if a second process had the same instance ID."
 		return a
 	case decided && r.Assumed == "" && firstDetail(r) == incident.DetailRenamed && headlineFault(r) != incident.FaultDeployment:
@@ -213,7 +213,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	}
 	// A run with assumed settings does not rule the other candidates out.
 	if fault := headlineFault(r); a.Repair != "" && len(r.Hypotheses) > 1 && !firstCauseDecided(r) {
-		a.Repair = "if it was " + firstDetail(r).Title(fault) + ", " + a.Repair
+		a.Repair = "if it was the " + firstDetail(r).Title(fault) + ", " + a.Repair
 	}
 	return a
 }

@@ -79,6 +79,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.RaiseSession) && f.Effect == reproduce.Harmful && outlastsSessions(r) && assumesStateless(r) {
 			row.Effect, row.Condition = canHarm, "can help if tasks have state. To test that, give --set restore-time."
 		}
+		if mayLackFix(r, f) {
+			row.Condition = "needs support in your library, which kafkajs and kafka-go lack."
+		}
 		if len(r.Current) > 1 || n != a.Try && (mayBeCrashLoop(r) || !firstCauseDecided(r)) {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}
@@ -119,6 +122,13 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		all = append(all, row)
 	}
 	return all
+}
+
+// mayLackFix reports whether a useful fix was tested with an assumed library, although the real one may not offer it.
+func mayLackFix(r *reproduce.Reproduction, f reproduce.Fix) bool {
+	assumed := setting(r, "client", "assumed") // Java's members give a join reason, which rules the others out
+	optional := f.ID == string(answer.Static) || f.ID == string(answer.Cooperative)
+	return optional && assumed != "" && assumed != "java" && (f.Effect == reproduce.Helps || f.Effect == reproduce.Depends)
 }
 
 func effect(f *reproduce.Fix) string {

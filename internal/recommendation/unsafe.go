@@ -46,6 +46,8 @@ func whyIncurable(a *safety.Assessment) (why string, rejected bool) {
 		return "A longer timeout would prolong each crash, so end the crash loop and tune again.", true
 	case a.Costly && a.AwaitsBrokers():
 		return "A longer timeout avoids many of them, but does not repair the brokers' writes.", true
+	case a.Costly && a.Cause != nil && a.Cause.Advises(answer.RepairService):
+		return "A longer timeout avoids them, but only waits for the service that is down.", true
 	case a.Costly:
 		longer := "A longer"
 		if a.Applies(answer.RaiseSession) || a.Applies(answer.RaisePoll) {
