@@ -12,7 +12,7 @@ import (
 
 func noExpectation(v *view) {
 	if len(v.Expectations) == 0 {
-		v.report("", cure{instead: "add an [[expect]] table, such as rebalances(" + v.groups[0].name + ") <= 3"},
+		v.report("", cure{instead: "add an [[expect]] table, such as healthy_evictions(" + v.groups[0].name + ") == 0"},
 			"the scenario has no expectations, so simulate check always passes")
 	}
 }

@@ -177,6 +177,15 @@ func (d *diagnoser) timeEmptiedBy(faults []incident.Fault) (total time.Duration)
 	return total
 }
 
+// emptyFor continues a headline with the time for which some faults left the group without members.
+func (d *diagnoser) emptyFor(faults []incident.Fault) string {
+	text := ", and was empty for " + rounded.Duration(d.timeEmptiedBy(faults))
+	if len(d.emptiedBy(faults)) > 1 {
+		text += " in all"
+	}
+	return text
+}
+
 // desertedBy reports whether one of some faults took the group's last member, and the log shows no later one.
 func (d *diagnoser) desertedBy(faults []incident.Fault) bool {
 	spans := d.emptySpans()
@@ -208,7 +217,7 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 		return
 	}
 	if f.CountsLost && d.emptiedBy(d.faults[f.Rank-1]) != nil {
-		f.Summary += ", and was empty for " + rounded.Duration(d.timeEmptiedBy(d.Faults))
+		f.Summary += d.emptyFor(d.Faults)
 	} else if f.CountsLost && d.desertedBy(d.faults[f.Rank-1]) {
 		f.Summary += thenHadNone
 	} else if f.Verdict == finding.Stuck && d.desertedBy(d.faults[f.Rank-1]) && len(d.faults[f.Rank-1]) > 1 {

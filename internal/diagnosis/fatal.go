@@ -7,7 +7,6 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
-	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
 
@@ -30,8 +29,8 @@ func (d *diagnoser) fatalErrors() (all findings) {
 		summary := "lost " + metrics.Plural(len(stops), "member") + " to an error in the application"
 		if last := stops[len(stops)-1]; endsEmpty(d.Group) && !d.ClientView && !d.joinedAfter(last.At) {
 			summary, e.Root = summary+", and has none left", true
-		} else if empty := d.timeEmptiedBy(stops); empty > d.stuckAfter {
-			summary += ", and was empty for " + rounded.Duration(empty)
+		} else if d.timeEmptiedBy(stops) > d.stuckAfter {
+			summary += d.emptyFor(stops)
 		}
 		all = append(all, foundAt(stops[0].At, finding.ClientError, summary, e)...)
 	}

@@ -92,6 +92,11 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		return d.moved
 	}
 	e.Cause = "This looks like " + e.Cause + "."
+	if e.Name == incident.Restarts.String() && !d.ClientView {
+		if before := d.sizeBefore(d.leaves[0].At); 0 < before && before < d.Members {
+			e.Cause += fmt.Sprintf(" The group also grew to %d members.", d.Members)
+		}
+	}
 	migrated := d.cause(incident.Migration) != nil
 	if migrated && d.rolledBack() {
 		e.Cause += " The group returned from the consumer protocol to the classic one."

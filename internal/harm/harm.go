@@ -62,6 +62,11 @@ func (o *Occurrence) For() time.Duration {
 	return o.Until.Sub(o.At)
 }
 
+// StartsPod reports whether an occurrence is only the start of a new pod in a deployment.
+func (o *Occurrence) StartsPod() bool {
+	return o.Kind == answer.Deployment && o.Returned && o.Verb == string(scenario.Rollout) && o.For() == 0
+}
+
 // Itself returns the occurrence without the time that a process which it made fail took to restart.
 func (o *Occurrence) Itself() *Occurrence {
 	own := *o
@@ -187,8 +192,9 @@ func (f *Fault) Blame() *answer.Blame {
 	b.Stale = f.Kind.Exits() && (!f.Kind.Planned() || len(f.Removals) > 0)
 	b.Rolling = f.Kind == answer.Crash && f.RollingExits() == len(f.Occurrences)
 	seen := map[string]bool{"": true}
+	stopsAny := slices.ContainsFunc(f.Occurrences, func(o *Occurrence) bool { return !o.StartsPod() })
 	for _, o := range f.Occurrences {
-		if !seen[o.Who] {
+		if replacement := stopsAny && o.StartsPod(); !seen[o.Who] && !replacement {
 			seen[o.Who], b.Members = true, append(b.Members, o.Who)
 		}
 	}

@@ -1,6 +1,7 @@
 package phrase
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -40,10 +41,23 @@ func BlameWords(faults ...*answer.Blame) string {
 	var names []string
 	for _, b := range faults {
 		name := b.Name()
-		if len(b.Members) > 0 {
-			name += " (" + textfmt.AndOthers(textfmt.Short(b.Members[0]), len(b.Members)) + ")"
+		if who := processes(b.Members); len(who) > 0 {
+			name += " (" + textfmt.AndOthers(textfmt.Short(who[0]), len(who)) + ")"
 		}
 		names = append(names, name)
 	}
 	return textfmt.Listed(names)
+}
+
+// threadSuffix ends the name of each further consumer of a process.
+var threadSuffix = regexp.MustCompile(`(-\d+)\.\d+$`)
+
+// processes names the processes of some consumers, each once.
+func processes(consumers []string) (names []string) {
+	for _, who := range consumers {
+		if name := threadSuffix.ReplaceAllString(who, "$1"); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }

@@ -141,10 +141,11 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		b.Runs++
 		r.Shown, r.Impact = &run, impact.Of(r.Scenario, &run, b.Group.Name, b.Startup)
 		before, after = []impact.Impact{impact.Of(b.Scenario, b.Shown, b.Group.Name, b.Startup)}, []impact.Impact{r.Impact}
-		// What cooperative rebalancing saves depends on how events overlap, which one run does not show.
+		// One run does not show how events overlap under cooperative rebalancing, or where tasks with state go.
 		followsLag := slices.ContainsFunc(remedy.Fleets(b.Scenario, b.Group.Name), remedy.FollowsLag)
 		overlaps := len(b.Scenario.Events) > 1 || slices.Contains(p.Faults, answer.SlowCallback) || followsLag
-		mayBeChance := p.ID == answer.Cooperative && overlaps || b.isLucky(before, baseline)
+		movesState := p.ID == answer.LeaveOnClose && slices.ContainsFunc(remedy.Fleets(b.Scenario, b.Group.Name), remedy.HasState)
+		mayBeChance := p.ID == answer.Cooperative && overlaps || movesState || b.isLucky(before, baseline)
 		// More harm without a fault is usually only the timing of one run.
 		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal && r.Effect != answer.Harmful {
 			if thinlySpread := 4*after[0].Downtime < 3*before[0].Downtime-time.Minute; thinlySpread && !p.Removal {

@@ -384,7 +384,7 @@ func (g *group) happened(o *harm.Occurrence) string {
 		return who + " could not reach one broker" + span + ". The downtime is an upper bound: it includes the partitions on other brokers."
 	case o.Kind == answer.Scaling && o.By != "":
 		return "An autoscaler added and removed consumers."
-	case o.Kind == answer.Scaling && o.Returned, o.Kind == answer.Deployment && o.Returned && o.For() == 0:
+	case o.Kind == answer.Scaling && o.Returned, o.StartsPod():
 		return who + " started" + when + "."
 	}
 	return map[answer.Fault]string{

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// Neither the threads of a process nor the new pods of a deployment add to the count.
+func TestAFaultCountsTheProcessesThatHadIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 163))
+	for range testenv.Scale(3, 20) {
+		pods, threads := 3+draw.IntN(5), 1+draw.IntN(3)
+		saveApp(t, twelveMinutes, fleetOf("spring", pods, "jvm", true)+fmt.Sprintf("\nconfig.concurrency = %d", threads), rolloutOf("deployment"))
+
+		want := regexp.MustCompile(fmt.Sprintf(`deployment or restart \(app-[1-%d] and %d `, pods, pods-1))
+		if screen := screenOf(t, "explain", "app.toml"); !want.MatchString(screen) {
+			t.Errorf("%d pods with %d threads: want %s in\n%s", pods, threads, want, screen)
+		}
+	}
+}
+
+func TestAnalyzeSaysThatAGroupAlsoGrew(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for scaleUp, grew := range map[string]bool{"": false, eventAt("9m", "scale", `who = "app"`, "to = 8"): true} {
+		saveLog(t, twelveMinutes, fleetOf("java", 6, "jvm", false), rolloutOf("deployment")+scaleUp)
+
+		if screen := screenOf(t, "analyze", "server.log"); strings.Contains(screen, "also grew to") != grew {
+			t.Errorf("want growth: %t, in\n%s", grew, screen)
+		}
+	}
+}
+
+func TestAnalyzeDoesNotPresentSeveralGapsAsOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("java", 3, "0s", false), eventAt("2m", "pause", `who = "app"`, `for = "100s"`, `every = "3m"`, "times = 3"))
+
+	wantAll(t, screenOf(t, "analyze", "server.log"), "and was empty for 2m", "s in all")
+}
+
+func TestReproduceSaysThatAnAssumedLibraryMayLackAFix(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("kafkajs", 4, "2s", false),
+		eventAt("4m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "60s"`))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "static membership", "which kafkajs and kafka-go lack")
+	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--client", "librdkafka"), "kafka-go lack")
+}
