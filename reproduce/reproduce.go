@@ -257,7 +257,7 @@ func (r *Reproduction) noteBlocker(x *selected, ranked [][]incident.Fault) bool 
 	ofOtherIncident := x.Incident > 1 && !slices.ContainsFunc(x.incident.Findings, func(own finding.Finding) bool {
 		return own.Verdict == f.Verdict
 	})
-	if ofOtherIncident && !explains {
+	if ofOtherIncident && (!explains || f.Verdict == finding.BrokerError && !waitsForWrites) {
 		return false
 	}
 	r.Blocker = &Blocker{Summary: f.Summary, Cause: f.Cause, Fix: f.Fixes[0].Change + ".", Simulated: simulated}

@@ -52,3 +52,22 @@ func TestReproduceSaysThatAnAssumedLibraryMayLackAFix(t *testing.T) {
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "static membership", "which kafkajs and kafka-go lack")
 	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--client", "librdkafka"), "kafka-go lack")
 }
+
+var crashLoopRow = regexp.MustCompile(`2 crash loop\D*00:(\d\d):\d\d`)
+
+// Failed writes make running consumers take new member IDs, as the restarts of a crash loop do.
+func TestACrashLoopClaimsNoEvictionOfLaterFailedWrites(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 167))
+	for range testenv.Scale(1, 6) {
+		loop := eventAt("2m", "crash-loop", `who = "app-4"`, fmt.Sprintf(`up = "%ds"`, 60+draw.IntN(30)), `down = "15s"`, `until = "9m"`)
+		writes := eventAt(fmt.Sprintf("%dm", 13+draw.IntN(3)), "slow-append", `append = "6s"`, `for = "2m"`)
+		saveLog(t, underLoad(20), fleetOf("librdkafka", 4+draw.IntN(3), "3s", false), loop+writes)
+
+		screen := screenOf(t, "analyze", "server.log")
+		if row := crashLoopRow.FindStringSubmatch(screen); row == nil || row[1] > "09" || strings.Contains(screen, "; 0 healthy evictions") {
+			t.Errorf("want evictions by the writes, and a crash loop before minute 10, in\n%s", screen)
+		}
+		wantAll(t, screenOf(t, "reproduce", "server.log", "--incident", "2", "-o", "incident.toml"), "REPRODUCED: crash loop")
+	}
+}

@@ -165,7 +165,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	for _, f := range d.findings {
 		title := d.title(&f)
 		i := slices.IndexFunc(all, func(in finding.Incident) bool { return in.Title == title })
-		if len(all) > 0 && (d.ofFailedWrites(&f) || i < 0 && !d.ownCause(&f)) {
+		if len(all) > 0 && (d.ofFailedWrites(f.Rank) || i < 0 && !d.ownCause(&f)) {
 			i = 0
 		}
 		if i < 0 {
@@ -241,7 +241,11 @@ func (d *diagnoser) addLikeRemovals(all []finding.Incident, faults [][]incident.
 			lost := removal(&f) || f.Symptom == incident.SymptomPollTimeout && onlyPollTimeouts
 			return lost && slices.Equal(f.Kinds, same[0].Kinds)
 		}
-		if i := slices.IndexFunc(faults, func(own []incident.Fault) bool { return slices.ContainsFunc(own, alike) }); i >= 0 {
+		i := slices.IndexFunc(faults, func(own []incident.Fault) bool { return slices.ContainsFunc(own, alike) })
+		if i >= 0 && d.ofFailedWrites(n+1) {
+			i = 0
+		}
+		if i >= 0 {
 			if faults[i] = append(faults[i], same...); all[i].Findings[0].Verdict == finding.PollTimeout && same[0].At != logs.NoTime {
 				all[i].Starts[0] = min(all[i].Starts[0], same[0].At)
 				stable.Sort(faults[i], func(a, b incident.Fault) int { return cmp.Compare(a.At, b.At) })
@@ -286,9 +290,9 @@ func (d *diagnoser) newIncident(title string, at logs.Instant) finding.Incident 
 	return finding.Incident{Group: d.Group, From: d.From, To: d.To, Title: title, Count: 1, Starts: []logs.Instant{at}}
 }
 
-// ofFailedWrites reports whether a finding is part of the brokers' incident, even if another one has the same candidates.
-func (d *diagnoser) ofFailedWrites(f *finding.Finding) bool {
-	return f.Rank > 0 && d.faults[f.Rank-1][0].Detail == incident.DetailWrites && d.findings[0].Verdict == finding.BrokerError
+// ofFailedWrites reports whether the faults of a rank are part of the brokers' incident, even if another one has the same candidates.
+func (d *diagnoser) ofFailedWrites(rank int) bool {
+	return rank > 0 && d.faults[rank-1][0].Detail == incident.DetailWrites && d.findings[0].Verdict == finding.BrokerError
 }
 
 // ownCause reports whether a finding is an incident of its own, and no symptom of the worst one.
