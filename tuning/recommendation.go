@@ -147,6 +147,10 @@ func (s *Search) describeAdvice(best *candidate) {
 	if r.Production.Applies(answer.RaiseRetries) {
 		r.Warnings = slices.Insert(r.Warnings, 0, answer.IdleRetries+".")
 	}
+	if s.planned && s.knobs.retries < 0 && r.Margin.Evicts && remedy.MoreRetries(s.blamedFleet(now)) != "" && s.blames(answer.Coordinator) {
+		r.Warnings = append(r.Warnings, "retry.retries was not raised, because kafkajs would keep retrying the broker that stays down. "+
+			"If crashed brokers return within a minute, tune with that outage.")
+	}
 	const longestRestart = 10 * time.Minute
 	if lost := r.Production.Chosen.Lost; s.planned && r.Production.Chosen.Static && lost > longestRestart {
 		r.Warnings = append(r.Warnings, "A static member that does not return, as after a lost node, stops its partitions for "+

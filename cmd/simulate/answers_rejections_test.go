@@ -81,3 +81,13 @@ config.eachBatch = true`)
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
 	wantAll(t, screen, "find why the process died. slow-processing", "a handler needs --client")
 }
+
+func TestTuneSaysWhyItSkipsTheRetriesOfKafkajs(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, strings.Replace(twelveMinutes, "12 }", `12, rate = "40/s" }`, 1), fleetOf("kafkajs", 4, "0s", false)+"\nper-record = \"30ms\"",
+		eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "3m"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), "prevents it; shut brokers down gracefully", "retry.retries was not raised")
+	wantAll(t, screenOf(t, "tune", "app.toml", "--set", "event.1.down=30s"), "retries: 10")
+}

@@ -28,7 +28,7 @@ const (
 // Of returns the headline of a search. Its Besides describes an overload, which no outcome of the search changes.
 func Of(t *tuning.Tune) answer.Finding {
 	f, a := headline(t), cmp.Or(t.Production, &safety.Assessment{})
-	if f.Unsafe = unsafe(a); t.Load >= 1 {
+	if f.Unsafe = unsafe(a, t.Protocols != nil && t.Protocols.Migrate); t.Load >= 1 {
 		f.Besides = overload(t.Load, a)
 	}
 	return f
@@ -192,7 +192,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {
 			f.Summary = "the liveness probe restarts the pod, so no timeout helps; shorten the fault"
-		} else if a.Costly && a.AwaitsBrokers() {
+		} else if a.AwaitsBrokers() {
 			if f.Summary = "repair the brokers first, then tune without that event"; outranksEvictions(a) {
 				f.Title, f.Summary = fixCause, f.Summary+"; another fault evicts healthy consumers"
 			}
@@ -200,6 +200,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 			f.Summary = "a longer timeout prevents it only at a cost in downtime; shorten the fault"
 		} else if a.GivesUpID {
 			f.Summary = "no timeout prevents it, because the client gives up its member ID"
+		} else if a.Cause != nil && a.Cause.Advises(answer.GentleBrokers) { // a shorter outage changes nothing
+			f.Summary = "no reasonable setting prevents it; shut brokers down gracefully"
 		} else if a.Overridden != "" {
 			f.Summary = "the fleet's own settings do not prevent it"
 		} else if a.AboveLimit > 0 {

@@ -12,11 +12,15 @@ import (
 const otherFaultFirst = "Fix the cause, then tune again."
 
 // unsafe names the faults that evict healthy members with every tested setting, and says why. It returns "" if there is none.
-func unsafe(a *safety.Assessment) string {
+// migrates says that KIP-848 did better, so the statement holds only for the classic protocol.
+func unsafe(a *safety.Assessment, migrates bool) string {
 	if len(a.Incurable) == 0 || a.AwaitsUndo() {
 		return ""
 	}
 	settings, harm := "tested setting", "healthy evictions"
+	if migrates {
+		settings += " of the classic protocol"
+	}
 	why, rejected := whyIncurable(a)
 	if rejected {
 		settings = "acceptable timeout"

@@ -399,7 +399,7 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 		if f.Rule.Severity == lint.Error {
 			return r, ErrUnusable
 		}
-		r.Costs = append(r.Costs, safety.Warning(r.Scenario, f))
+		r.Costs = append(r.Costs, "New lint warning: "+safety.Warning(r.Scenario, f))
 	}
 	client := remedy.IsClientPath(key)
 	r.Setting = client || strings.HasPrefix(key, "broker.") || strings.Contains(key, ".autoscaler.")

@@ -372,6 +372,8 @@ func (g *group) happened(o *harm.Occurrence) string {
 		return "The connections of " + who + " were reset at " + at(o.At) + "."
 	case verb == scenario.FailAppend:
 		return "Writes to __consumer_offsets failed" + span + "."
+	case verb == scenario.Partitions:
+		return "Partitions were added to a subscribed topic at " + at(o.At) + "."
 	case o.Detail == trace.IdleBetweenPolls:
 		return who + " slept between polls" + span + "."
 	case o.During != "":

@@ -198,7 +198,12 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		of("Longest batch, three in a row", func(l *safety.Limits) string { return probedLimit(l.Consecutive()) })
 	}
 	if !brief || a.Current.Restart+a.Chosen.Restart != 0 {
-		of("Longest graceful restart", func(l *safety.Limits) string { return limit(l.Restart) })
+		of("Longest graceful restart", func(l *safety.Limits) string {
+			if l.Restart == 0 && !l.Static { // every restart of a dynamic member rebalances
+				return "n/a"
+			}
+			return limit(l.Restart)
+		})
 	}
 	of("Outage in a crash", func(l *safety.Limits) string { return inSeconds(l.Crash) })
 	if a.Current.Lost+a.Chosen.Lost > 0 {
