@@ -37,6 +37,9 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	} else if burst := d.cause(incident.BrokerPause); burst != nil && d.inBurst(f) {
 		e.Cause += " " + burst.Text + "."
 	}
+	if removal(f) && slices.Equal(f.Kinds, kinds{incident.FaultCoordinator}) && d.lacksUnload(d.fault(incident.SymptomCoordinator)) {
+		e.Cause += " " + mayHaveCrashed
+	}
 	d.noteVisitor(&e, f)
 	if d.expiredSinceMigration(f) {
 		e.Cause = AsSecondSentence(e.Cause, sinceMigration)

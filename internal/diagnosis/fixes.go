@@ -130,7 +130,9 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if d.mayHaveLostALeave() {
 			first = append(first, answer.RestartApart)
 		}
-		first = append(first, answer.ReachBrokers)
+		if f.Successor == "" || d.ClientView { // a member that returned has reached the new coordinator
+			first = append(first, answer.ReachBrokers)
+		}
 	default:
 		x.Fault, x.Static = answer.DuplicateID, true
 	}

@@ -71,6 +71,13 @@ func (d *diagnoser) longestAway() (longest time.Duration) {
 	return longest
 }
 
+const mayHaveCrashed = "The old coordinator logged no unload, so it crashed or its lines are missing."
+
+// lacksUnload reports whether the group moved to another broker without a sign of a graceful shutdown. load may be nil.
+func (d *diagnoser) lacksUnload(load *incident.Fault) bool {
+	return load != nil && len(d.Brokers) > 1 && d.TimeIn[incident.Elsewhere] == 0 && load.Decisive == (logs.Place{})
+}
+
 // describeGap says what the logs show of the time before a broker loaded the group.
 func (d *diagnoser) describeGap(load *incident.Fault) string {
 	var longest time.Duration
@@ -83,8 +90,8 @@ func (d *diagnoser) describeGap(load *incident.Fault) string {
 	case longest > incident.LateJoin:
 		return "No broker in these logs had the group for " + rounded.Duration(longest) + ". Unless a broker's log is missing, " +
 			"its brokers were down or __consumer_offsets loaded slowly."
-	case len(d.Brokers) > 1 && d.TimeIn[incident.Elsewhere] == 0 && load.Decisive == (logs.Place{}):
-		return "The old coordinator logged no unload, so it crashed or its lines are missing. The log does not show how long that took."
+	case d.lacksUnload(load):
+		return mayHaveCrashed + " The log does not show how long that took."
 	}
 	return "The log does not show how long that took. A planned broker restart needs no fix."
 }
