@@ -105,7 +105,7 @@ func (t *trial) polledInTime(faults []incident.Fault) bool {
 func (d *draft) hidesLongBatches() bool {
 	slow := map[string]bool{}
 	for _, a := range d.acts {
-		if a.do == scenario.Stall {
+		if a.do == scenario.Stall && a.lasts >= diagnosis.NoticeableWait { // a shorter one only imitates a wait for a heartbeat
 			slow[a.who] = true
 		}
 	}

@@ -49,8 +49,8 @@ func TestReproduceSaysThatAnAssumedLibraryMayLackAFix(t *testing.T) {
 	saveLog(t, twelveMinutes, fleetOf("kafkajs", 4, "2s", false),
 		eventAt("4m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "60s"`))
 
-	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "static membership", "which kafkajs and kafka-go lack")
-	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--client", "librdkafka"), "kafka-go lack")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "static membership", "is not available in kafkajs or kafka-go")
+	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--client", "librdkafka"), "not available in")
 }
 
 var crashLoopRow = regexp.MustCompile(`2 crash loop\D*00:(\d\d):\d\d`)

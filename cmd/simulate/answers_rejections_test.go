@@ -91,3 +91,35 @@ func TestTuneSaysWhyItSkipsTheRetriesOfKafkajs(t *testing.T) {
 	wantAll(t, screenOf(t, "tune", "app.toml"), "prevents it; shut brokers down gracefully", "retry.retries was not raised")
 	wantAll(t, screenOf(t, "tune", "app.toml", "--set", "event.1.down=30s"), "retries: 10")
 }
+
+// The run imitates a wait for a heartbeat with a brief stall. That member is not slow.
+func TestABriefWaitDoesNotRuleOutCooperativeRebalancingForAHang(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for seed := range 4 {
+		saveLog(t, fmt.Sprintf("seed = %d\n%s", seed+1, underLoad(30)), fleetOf("java-3.9", 6, "10s", false)+"\nper-record = \"8ms\"\npod = {}",
+			eventAt("5m", "stall", `who = "app-3"`, `for = "8m"`)+eventAt("6m", "scale", `who = "app"`, "to = 7")+
+				eventAt("22m", "drop", `who = "app-1"`, `for = "55s"`))
+
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "A) cooperative-sticky", "Try A")
+	}
+}
+
+func TestReproduceSaysThatLibrdkafkaNeedsAFullStopForAnotherAssignor(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, strings.Replace(twelveMinutes, "12m", "24m", 1), fleetOf("librdkafka", 5, "6s", false)+"\npod = {}",
+		eventAt("4m", "kill", `who = "app-3"`, `every = "150s"`, "times = 5"))
+
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--client", "librdkafka"), "needs a full stop of the group")
+}
+
+func TestAnalyzeSaysThatACoordinatorCrashedIfMembersWereLost(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("kafka-go", 5, "0s", false),
+		eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "90s"`))
+
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "EVICTION", "logged no unload, so it crashed")
+	wantNone(t, screen, "DNS and firewalls")
+}

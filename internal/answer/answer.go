@@ -264,6 +264,7 @@ type TestedFix struct {
 	Title      string // with a condition that the report has no room to explain; "" for the fix's own title
 	Effect     string // as tables show it
 	Condition  string // on which Effect depends, as a sentence without its subject; or ""
+	Obstacle   string // to its use in some libraries, in the same form; a full screen omits it
 	NoProgress []bool // for each hypothesis: the downtime is low only because the group commits nothing
 	Untested   []bool // for each hypothesis: the fix changed nothing, so the figures would hide its cost
 }

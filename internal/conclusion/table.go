@@ -79,8 +79,8 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.RaiseSession) && f.Effect == reproduce.Harmful && outlastsSessions(r) && assumesStateless(r) {
 			row.Effect, row.Condition = canHarm, "can help if tasks have state. To test that, give --set restore-time."
 		}
-		if mayLackFix(r, f) {
-			row.Condition = "needs support in your library, which kafkajs and kafka-go lack."
+		if n != a.Try && (f.Effect == reproduce.Helps || f.Effect == reproduce.Depends) { // the fix to try has its notes
+			row.Obstacle = obstacle(r, answer.FixID(f.ID))
 		}
 		if len(r.Current) > 1 || n != a.Try && (mayBeCrashLoop(r) || !firstCauseDecided(r)) {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
@@ -124,11 +124,19 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 	return all
 }
 
-// mayLackFix reports whether a useful fix was tested with an assumed library, although the real one may not offer it.
-func mayLackFix(r *reproduce.Reproduction, f reproduce.Fix) bool {
-	assumed := setting(r, "client", "assumed") // Java's members give a join reason, which rules the others out
-	optional := f.ID == string(answer.Static) || f.ID == string(answer.Cooperative)
-	return optional && assumed != "" && assumed != "java" && (f.Effect == reproduce.Helps || f.Effect == reproduce.Depends)
+// obstacle says what can rule a fix out in the group's library, or returns "".
+func obstacle(r *reproduce.Reproduction, id answer.FixID) string {
+	assumed := setting(r, "client", "assumed")
+	mayBeAny := assumed != "" && assumed != "java" // Java's members give a join reason, which rules the others out
+	switch {
+	case id == answer.Static && mayBeAny:
+		return "is not available in kafkajs or kafka-go."
+	case id == answer.Cooperative && mayBeAny:
+		return "needs a full stop in librdkafka, and is not available in kafkajs or kafka-go."
+	case id == answer.Cooperative && (library(r) == "librdkafka" || library(r) == "kafka-python"):
+		return "needs a full stop of the group."
+	}
+	return ""
 }
 
 func effect(f *reproduce.Fix) string {

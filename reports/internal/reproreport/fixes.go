@@ -99,6 +99,9 @@ func (p *page) fixTable() {
 		if condition := p.a.Rows[i].Condition; condition != "" {
 			notes = append(notes, p.letter(i)+" "+condition)
 		}
+		if obstacle := p.a.Rows[i].Obstacle; obstacle != "" && p.extras > 0 {
+			notes = append(notes, p.letter(i)+" "+obstacle)
+		}
 		for _, set := range r.Fixes[i].Outcomes[0].Set {
 			if setting, ok := strings.CutPrefix(set, "broker."); ok {
 				if key, _, _ := strings.Cut(setting, "="); r.Fixes[i].Guess != "" && !p.All { // its value rests on the guess
