@@ -168,8 +168,11 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		case onlySlow && !worst.Callback && t.draft.choices.batch == 0 && atOneTime(same) && diagnosis.SharedStall(g) != "":
 			worst.Detail, worst.Evidence = faultdetail.SharedStall, worst.Evidence+" "+diagnosis.SharedStall(g)
 		}
-		caveat := cmp.Or(diagnosis.UnlikeReturn(same, &worst), diagnosis.ShorterWaits(same, &worst), diagnosis.LeftEmpty(g, same))
-		worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, caveat)
+		if unlike := diagnosis.UnlikeReturn(same, &worst); unlike != "" {
+			worst.Evidence = diagnosis.AfterReturn(worst.Evidence, unlike)
+		} else {
+			worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, cmp.Or(diagnosis.ShorterWaits(same, &worst), diagnosis.LeftEmpty(g, same)))
+		}
 		if len(all) == 0 {
 			worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, diagnosis.SinceDeployment(g, worst.Symptom))
 		}

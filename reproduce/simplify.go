@@ -201,7 +201,9 @@ func (d *draft) foldRecurring(verb scenario.Verb) {
 	d.foldSeries(recurs, func([]act, act) bool { return true }, func(series []act) []act {
 		a, all := series[0], lengths(series)
 		overlaps := len(members(series)) == 1 && slices.Max(all) >= period(series) // two faults would merge into one
-		if len(series) < 3 || overlaps {
+		// A random member and length would misstate a few faults that may have different causes.
+		unlike := len(members(series)) > 1 && len(series) < longSeries && slices.Max(all) > 3*slices.Min(all)
+		if len(series) < 3 || overlaps || unlike {
 			return series
 		}
 		if len(members(series)) > 1 {

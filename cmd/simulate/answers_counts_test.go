@@ -71,3 +71,17 @@ func TestACrashLoopClaimsNoEvictionOfLaterFailedWrites(t *testing.T) {
 		wantAll(t, screenOf(t, "reproduce", "server.log", "--incident", "2", "-o", "incident.toml"), "REPRODUCED: crash loop")
 	}
 }
+
+// A random member and length would evict other consumers than the log does.
+func TestReproduceKeepsAFewUnlikeFaultsApart(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, strings.Replace(twelveMinutes, "12m", "30m", 1), fleetOf("java-2.8", 6, "2s", false),
+		eventAt("5m", "pause", `who = "app-2"`, `for = "25s"`, `every = "5m"`, "times = 3")+
+			eventAt("22m", "restart", `who = "app-5"`, "graceful = false", `down = "4m"`))
+
+	if _, scenario := reproduced(t); strings.Contains(scenario, "any(") || !strings.Contains(scenario, `who = "app-5"`) {
+		t.Errorf("want an event for each logged member in\n%s", scenario)
+	}
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "later. app-2 rejoined after", "longer session timeout")
+}
