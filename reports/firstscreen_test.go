@@ -77,7 +77,7 @@ func TestFirstScreen(t *testing.T) {
 		{"rolling-restart", "OK", "Deployment or restart: 12 rebalances", "5.9s of downtime per partition"},
 		{"rollout-deployment", "OK", "Deployment or restart: 8 rebalances", "of downtime per partition"},
 		{"vicious-circle", "REBALANCE LOOP", "processed one batch for 1m14s", "max.poll.records"},
-		{"partitions-grow", "DOWNTIME", "partitions at 7m00s", "metadata.max.age.ms"},
+		{"partitions-grow", "DOWNTIME", "Partitions were added to a subscribed topic at 7m00s", "metadata.max.age.ms"},
 		{"incidents/i-53-new-parts", "DOWNTIME", "has not recovered", "Force a rebalance"},
 		{"incidents/i-26-zero-timeout", "HEALTHY CONSUMER EVICTED", "could not rejoin in time", "Raise the rebalance timeout"},
 		{"incidents/i-29-short-socket", "STUCK REBALANCE", "without leaving", "wait for its JoinGroup response"},

@@ -64,7 +64,7 @@ event = [{ at = "20m", do = "scale", who = "a", to = 6 }]`)}
 		"no more healthy evictions", "session.timeout.ms=180000")
 
 	text := tuneText(t, source(`{ min = "200s", max = "280s" }`)) // too long for any reasonable timeout
-	checkScreen(t, text, "FIX THE CAUSE", "limit a batch", "fewer healthy evictions", "No tested setting prevents")
+	checkScreen(t, text, "FIX THE CAUSE", "limit a batch", "fewer healthy evictions", "No tested setting of the classic protocol prevents")
 	checkAbsent(t, text, "no more healthy evictions")
 }
 

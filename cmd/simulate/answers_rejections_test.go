@@ -123,3 +123,12 @@ func TestAnalyzeSaysThatACoordinatorCrashedIfMembersWereLost(t *testing.T) {
 	wantAll(t, screen, "EVICTION", "logged no unload, so it crashed")
 	wantNone(t, screen, "DNS and firewalls")
 }
+
+func TestTuneDoesNotDenyAShorterSessionForACrashLoopThatItCannotSize(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("librdkafka", 6, "3s", false)+"\npod = {}",
+		eventAt("2m", "crash-loop", `who = "app-3"`, `up = "50s"`, `until = "10m"`, `cause = "out-of-memory"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE: a shorter session timeout may help too, but measure your pauses first")
+}

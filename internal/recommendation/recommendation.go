@@ -174,7 +174,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case needsOtherSetting(a), len(a.Incurable) > 0 && hasSeriousCause(a) && a.Cause.Problem() == string(answer.CrashLoop):
 		f.Title, f.Summary = fixCause, aboutTimeouts(a)
 		noneTakesOver := a.Cause.Advises(answer.SecondConsumer) || a.Cause.Advises(answer.SeparateGroups)
-		if a.Cause.Blame.Fault == answer.Crash && mayShortenSession(a) && !noneTakesOver {
+		crashes := a.Cause.Blame.Fault == answer.Crash || a.Cause.Blame.Fault == answer.CrashLoop
+		if crashes && mayShortenSession(a) && !noneTakesOver {
 			f.Summary = measurePauses
 		}
 	case a.Problem != "":
