@@ -132,3 +132,23 @@ func TestTuneDoesNotDenyAShorterSessionForACrashLoopThatItCannotSize(t *testing.
 
 	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE: a shorter session timeout may help too, but measure your pauses first")
 }
+
+func TestTuneCallsALongSessionForADropCostlyAndNotImpossible(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("java", 5, "0s", false), eventAt("5m", "drop", `who = "app-4"`, `for = "70s"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), "only a session timeout that delays every failover prevents it")
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify", "--set", "session.timeout.ms=2m"), "; 0 healthy evictions")
+}
+
+func TestTuneDoesNotPresentStaticMembershipAsTheCureOfAStall(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(14), fleetOf("spring", 4, "spring-boot", false)+"\npod.liveness = { poll-within = \"30s\", initial-delay = \"30s\" }",
+		eventAt("5m", "stall", `who = "app"`, `for = "3m"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "FIX THE CAUSE", "the change below does not remove it", "group.instance.id")
+	wantNone(t, screen, "--apply")
+}

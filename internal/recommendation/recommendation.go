@@ -122,7 +122,10 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	dodgesStall := a.Cause.Blame.BlockingStall() && a.Cause.Besides != "" && a.Applies(answer.RaiseSession)
 	stillEvicts, loops := forOtherFault && a.Cause.Blame.HealthyEvictions > 0, a.Cause.Problem() == string(answer.CrashLoop)
 	keepsFailing := a.Cause.Blame.Fault == answer.ListenerError && a.LacksProgress() // its records wait under any timeout
-	return keepsDowntime && (a.IsMinor() || forOtherFault) || stillEvicts || dodgesStall || slowCallback || sharesGroup || loops || keepsFailing
+	// Static membership only shortens the restarts and rebalances around a stall.
+	cushionsStall := a.Cause.Blame.Fault == answer.Stall && a.Applies(answer.Static) && !a.Applies(answer.RaisePoll)
+	return keepsDowntime && (a.IsMinor() || forOtherFault) || stillEvicts || dodgesStall || cushionsStall || slowCallback || sharesGroup ||
+		loops || keepsFailing
 }
 
 // mayShortenSession reports whether only a measurement is missing to advise a shorter session timeout.
@@ -207,6 +210,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 			f.Summary = "the fleet's own settings do not prevent it"
 		} else if a.AboveLimit > 0 {
 			f.Summary = "shorten the fault, or let the brokers allow a session timeout of " + textfmt.Duration(a.AboveLimit)
+		} else if a.Capped {
+			f.Summary = "only a session timeout that delays every failover prevents it; shorten the fault"
 		}
 	case a.Unblamed:
 		f.Title, f.Summary = fixCause, "no timeout helps with the problem in the warning"
