@@ -198,7 +198,7 @@ func storeSentence(e evidence) string {
 	if since, until := e.causes.failedWrites.span(); elapsed(since, until) >= time.Second {
 		text += " in " + roughly(elapsed(since, until))
 	}
-	text += " to write the group to __consumer_offsets"
+	text += " to write to __consumer_offsets"
 	if len(e.causes.errors) > 0 {
 		text += " (" + strings.Join(e.causes.errors, ", ") + ")"
 	}

@@ -116,7 +116,7 @@ func (v *view) awayTooLong(path string, end *scenario.Event, f running, away tim
 	v.report(path, cure{instead: instead}, // a --set would add downtime
 		"%sa static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+
 			"session expires after %s, so the restart causes two rebalances",
-		when, f.Name, in(away.Round(100*time.Millisecond)), in(c.HeartbeatInterval), in(c.SessionTimeout))
+		when, f.Name, in(away.Round(tenth)), in(c.HeartbeatInterval), in(c.SessionTimeout))
 }
 
 func staticMemberLeaves(v *view) {
@@ -359,7 +359,7 @@ func restartLeavesGhost(v *view) {
 		}
 		v.report(eventKey(i, "do"), fix,
 			"members of %s exit without LeaveGroup and return after about %s with new member IDs. With a %s session "+
-				"timeout, the stale members block the rebalance for up to %s", f.Name, in(back), in(c.SessionTimeout), in(wait))
+				"timeout, the stale members block the rebalance for up to %s", f.Name, in(back.Round(tenth)), in(c.SessionTimeout), in(wait.Round(tenth)))
 	})
 }
 

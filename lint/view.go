@@ -426,10 +426,13 @@ func lasts(what string, d random.Distribution) string {
 	}
 	longest := rare(d)
 	if longest >= 10*time.Second { // its milliseconds mean nothing
-		longest = longest.Round(100 * time.Millisecond)
+		longest = longest.Round(tenth)
 	}
 	return "p99.9 of " + what + " is " + in(longest)
 }
+
+// tenth is the precision of a time that comes from a distribution.
+const tenth = 100 * time.Millisecond
 
 // in writes a duration to the millisecond.
 func in(d time.Duration) string { return metrics.Brief(d) }

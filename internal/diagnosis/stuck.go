@@ -72,7 +72,7 @@ func (d *diagnoser) stuck() findings {
 		f.Detail == faultdetail.Hung || f.Detail == faultdetail.Absent)
 	if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && !saysWhy && !s.Open {
 		waited := *f
-		waited.Evidence += " The rebalance had to wait for it."
+		waited.Evidence += " The rebalance had to wait for that member."
 		f = &waited
 	}
 	e := d.explain(f, d.cause(s.Cause), true)

@@ -142,7 +142,7 @@ func KeptSession(from, to *scenario.Fleet) string {
 		return ""
 	}
 	return "Lower the session timeout to " + Span(answer.DefaultSession) +
-		" too, unless pauses or batches need more: each crash would stop partitions for " + Span(session) + "."
+		" too, unless pauses or batches need more. Otherwise each crash stops partitions for " + Span(session) + "."
 }
 
 // Preconditions names the changes, given as KEY=VALUE, that need a restart of the brokers.
