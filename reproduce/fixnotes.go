@@ -98,7 +98,7 @@ func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	notes.add(r.ID == answer.LeaveOnClose, "This cannot help after an OOM kill, so check the exit code first.")
 	notes.add(r.ID == answer.LeaveOnClose && s.draft.fleets[0].streams(), answer.NeedsVolume+": without one, this change can add downtime.")
 	mayBeStreams := s.draft.fleets[0].client.origin == assumed && !s.Scenario.UsesConsumerProtocol()
-	notes.add(r.ID == answer.Dynamic && mayBeStreams, "A Kafka Streams application must also leave the group on close.")
+	notes.add(r.ID == answer.Dynamic && mayBeStreams, "Kafka Streams must also leave the group on close, if the application uses it.")
 	longSession := remedy.KeptSession(&s.Scenario.Fleets[0], &r.Scenario.Fleets[0])
 	notes.add(longSession != "", longSession)
 	notes.add(f.minor, "This addresses one of the lesser faults, not the first cause.")

@@ -85,3 +85,14 @@ func TestReproduceKeepsAFewUnlikeFaultsApart(t *testing.T) {
 	}
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "later. app-2 rejoined after", "longer session timeout")
 }
+
+func TestAProbeRestartsAPodOnceForAllItsThreads(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for threads := 1; threads <= 4; threads++ {
+		fleet := fleetOf("streams", 3, "3s", true) + fmt.Sprintf("\nconfig.num.stream.threads = %d", threads) +
+			"\nconfig.session.timeout.ms = 60000\npod = { kind = \"statefulset\", liveness = { initial-delay = \"30s\" } }"
+		saveApp(t, twelveMinutes, fleet, eventAt("3m", "pause", `who = "app-1"`, `for = "50s"`, `every = "4m"`, "times = 2"))
+
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "liveness probe (app-1): 2 restarts")
+	}
+}

@@ -1,7 +1,6 @@
 package phrase
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -49,13 +48,18 @@ func BlameWords(faults ...*answer.Blame) string {
 	return textfmt.Listed(names)
 }
 
-// threadSuffix ends the name of each further consumer of a process.
-var threadSuffix = regexp.MustCompile(`(-\d+)\.\d+$`)
+// Process names the process of a consumer. It undoes scenario.ThreadName.
+func Process(consumer string) string {
+	if dot := strings.LastIndexByte(consumer, '.'); dot > strings.LastIndexByte(consumer, '-') {
+		return consumer[:dot]
+	}
+	return consumer
+}
 
 // processes names the processes of some consumers, each once.
 func processes(consumers []string) (names []string) {
 	for _, who := range consumers {
-		if name := threadSuffix.ReplaceAllString(who, "$1"); !slices.Contains(names, name) {
+		if name := Process(who); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

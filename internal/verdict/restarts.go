@@ -55,7 +55,8 @@ func (g *group) earlyProbe() *answer.Finding {
 
 // probeRestarts counts as the metric does, which includes a process that is still closing when the run ends.
 func (g *group) probeRestarts(fault *harm.Fault) int {
-	return max(len(fault.Occurrences), g.ProbeRestarts)
+	ofFurtherThread := func(o *harm.Occurrence) bool { return phrase.Process(o.Who) != o.Who }
+	return max(len(slices.DeleteFunc(slices.Clone(fault.Occurrences), ofFurtherThread)), g.ProbeRestarts)
 }
 
 // probeRestart reports a restart by a liveness probe, which is unplanned even if it costs little.
