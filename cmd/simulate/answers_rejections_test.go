@@ -152,3 +152,23 @@ func TestTuneDoesNotPresentStaticMembershipAsTheCureOfAStall(t *testing.T) {
 	wantAll(t, screen, "FIX THE CAUSE", "the change below does not remove it", "group.instance.id")
 	wantNone(t, screen, "--apply")
 }
+
+// kafkajs keeps its partitions while it retries a commit, so the downtime falls although nothing is consumed.
+func TestTunePromisesNoGainFromRetryingFailedWrites(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, strings.Replace(twelveMinutes, "12 }", `12, rate = "10/s" }`, 1), fleetOf("kafkajs", 3, "2s", false)+"\nper-record = \"20ms\"",
+		eventAt("5m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "2m"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "retries: 10", "s unknown Safety floor")
+	wantNone(t, screen, "less downtime")
+}
+
+func TestRunDoesNotGoOnWithATimeoutThatOutlastsAnOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("java", 4, "0s", false), eventAt("4m", "drop", `who = "app-3"`, `for = "100s"`))
+
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "trade-off", "Next: simulate run app.toml -o")
+}

@@ -398,7 +398,7 @@ func productionGain(t *tuning.Tune) string {
 	switch {
 	case saved.Abs() < time.Second/2, saved.Abs() < a.Daily.Current/10 && cured != "": // too small for ten runs to measure
 		return cured
-	case cured != "" && a.LacksProgress(): // the two downtimes are not comparable
+	case cured != "" && (a.LacksProgress() || a.RetriesHideWait()): // the two downtimes are not comparable
 		return cured
 	case saved > 0 && (cured == "" || onlyWithJitter && !a.OnlyErrors && !a.OnlyOverruns):
 		return less

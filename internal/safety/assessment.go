@@ -227,3 +227,8 @@ func (a *Assessment) HasUntestedLongSession() bool {
 
 // UnderstatesFailover reports whether the chosen settings make kafkajs retry for longer, which no outage counts.
 func (a *Assessment) UnderstatesFailover() bool { return a.Applies(answer.RaiseRetries) }
+
+// RetriesHideWait reports whether kafkajs would keep retrying the failed writes of the scenario, which no downtime counts.
+func (a *Assessment) RetriesHideWait() bool {
+	return a.AwaitsBrokers() && a.Applies(answer.RaiseRetries)
+}

@@ -218,7 +218,11 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		of("Outage in a coordinator failover", func(l *safety.Limits) string { return inSeconds(l.Failover) })
 	}
 	if d := a.Daily; d != nil {
-		add("Downtime "+d.Unit(), round.Tenths(d.Current), round.Tenths(d.Chosen))
+		chosen := round.Tenths(d.Chosen)
+		if a.RetriesHideWait() {
+			chosen = "unknown"
+		}
+		add("Downtime "+d.Unit(), round.Tenths(d.Current), chosen)
 	}
 	of(floorLabel(slices.Concat(a.Current.FailsFloor, a.Chosen.FailsFloor)), func(l *safety.Limits) string {
 		if len(l.FailsFloor) > 0 {
