@@ -168,11 +168,12 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		case onlySlow && !worst.Callback && t.draft.choices.batch == 0 && atOneTime(same) && diagnosis.SharedStall(g) != "":
 			worst.Detail, worst.Evidence = faultdetail.SharedStall, worst.Evidence+" "+diagnosis.SharedStall(g)
 		}
-		if unlike := diagnosis.UnlikeReturn(same, &worst); unlike != "" {
-			worst.Evidence = diagnosis.AfterReturn(worst.Evidence, unlike)
-		} else {
-			worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, cmp.Or(diagnosis.ShorterWaits(same, &worst), diagnosis.LeftEmpty(g, same)))
+		unlike := diagnosis.UnlikeReturn(same, &worst)
+		if eviction, rest, more := strings.Cut(worst.Evidence, ". "); more && unlike != "" { // that sentence is about another member
+			worst.Evidence = eviction + ". As for " + cmp.Or(worst.Client, "the first") + ", " + strings.ToLower(rest[:1]) + rest[1:]
 		}
+		caveat := cmp.Or(unlike, diagnosis.ShorterWaits(same, &worst), diagnosis.LeftEmpty(g, same))
+		worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, caveat)
 		if len(all) == 0 {
 			worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, diagnosis.SinceDeployment(g, worst.Symptom))
 		}

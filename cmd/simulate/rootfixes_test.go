@@ -306,7 +306,10 @@ func TestKafkajsNeedsRetriesThatOutlastAFailover(t *testing.T) {
 	// The consumers keep retrying the crashed broker, so more retries lower the downtime but triple the lag.
 	saveCrash("2m")
 	wantNone(t, screenOf(t, "run", "app.toml"), "retries")
-	wantNone(t, flatOutput("tune", "app.toml", "-q"), "retries")
+	const skipped = "retry.retries was not raised"
+	screen := flatOutput("tune", "app.toml", "-q")
+	wantAll(t, screen, skipped)
+	wantNone(t, strings.Replace(screen, skipped, "", 1), "retries")
 }
 
 func TestStandbysAreNotJudgedOnAGuessedRestoreTime(t *testing.T) {

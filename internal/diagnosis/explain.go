@@ -44,19 +44,14 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	if d.expiredSinceMigration(f) {
 		e.Cause = AsSecondSentence(e.Cause, sinceMigration)
 	}
-	if e.Rank > 0 {
-		e.Cause = AfterReturn(e.Cause, UnlikeReturn(d.faults[e.Rank-1], f))
+	if e.Rank > 0 { // it follows the eviction and the member's return, before any detail that a full screen omits
+		eviction, rest, _ := strings.Cut(e.Cause, ". ")
+		if rest != "" {
+			eviction += "."
+		}
+		e.Cause = strings.TrimSpace(eviction + " " + AsSecondSentence(rest, UnlikeReturn(d.faults[e.Rank-1], f)))
 	}
 	return e
-}
-
-// AfterReturn inserts a sentence after those about an eviction and the member's return, before any detail that a full screen omits.
-func AfterReturn(cause, sentence string) string {
-	eviction, rest, _ := strings.Cut(cause, ". ")
-	if rest != "" {
-		eviction += "."
-	}
-	return strings.TrimSpace(eviction + " " + AsSecondSentence(rest, sentence))
 }
 
 const sinceMigration = "That was after the move to the consumer protocol, which replaces session.timeout.ms with the group's timeout."
