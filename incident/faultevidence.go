@@ -265,9 +265,9 @@ func (g *group) faults(f *Fold) []Fault {
 	if len(g.stored.removals.list()) == 0 { // records do not tell a leave from an eviction
 		noteSameDelay(all)
 	}
-	noteFailedWrites(all, g.causes.failedWrites) // first, so that an earlier crash loop does not claim those expiries
-	noteCrashLoops(all)
+	noteCrashLoops(all, g.causes.failedWrites)
 	c.noteSharedClientIDs(all)
+	noteFailedWrites(all, g.causes.failedWrites)
 	rounds := g.course.rounds.list()
 	c.noteSlowHandlers(all, rounds)
 	c.noteOverruns(all)
@@ -295,7 +295,7 @@ func (g *group) faults(f *Fold) []Fault {
 	if !g.brokered() {
 		exits := unannounced(runs)
 		stable.Sort(exits, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
-		noteCrashLoops(exits)
+		noteCrashLoops(exits, nil)
 		all = append(all, exits...)
 	}
 	for _, l := range runs {

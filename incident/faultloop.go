@@ -15,7 +15,7 @@ const longestLoopStep = 10 * time.Minute
 // noteCrashLoops gives one explanation to the evictions of a consumer whose replacements are evicted in turn. Taken alone,
 // each looks like a restart, a pause or a crash, depending on when the next process joined. A deployment replaces each
 // member only once, even if all share a client ID.
-func noteCrashLoops(all []Fault) {
+func noteCrashLoops(all []Fault, failedWrites *outage) {
 	open := map[wire.MemberID]*Fault{}
 	for i := range all {
 		if f := &all[i]; f.mayHaveExited() {
@@ -29,7 +29,7 @@ func noteCrashLoops(all []Fault) {
 		for f := &all[i]; f != nil && open[f.Member] == f; f = open[f.Successor] {
 			// Members that expire together show no loop of their own, but several consumers in a loop can stay in step.
 			together := f.Kinds[0] == FaultNetwork && !isLoop(chain)
-			if together || len(chain) > 0 && elapsed(chain[len(chain)-1].At, f.At) > longestLoopStep {
+			if together || followsLoop(chain, f, failedWrites) || len(chain) > 0 && elapsed(chain[len(chain)-1].At, f.At) > longestLoopStep {
 				break
 			}
 			chain = append(chain, f)
@@ -54,6 +54,21 @@ func noteCrashLoops(all []Fault) {
 	for _, loop := range loops {
 		concludeLoop(loop, slices.ContainsFunc(loops, func(other []*Fault) bool { return other[0].Client != loop[0].Client }))
 	}
+}
+
+// followsLoop reports whether a member expired because of failed writes, long after its crash loop had ended.
+func followsLoop(chain []*Fault, f *Fault, failedWrites *outage) bool {
+	if !isLoop(chain) {
+		return false
+	}
+	last := chain[len(chain)-1]
+	usualStep := elapsed(chain[0].At, last.At) / time.Duration(len(chain)-1)
+	for o := failedWrites; o != nil && elapsed(last.At, f.At) > 2*usualStep; o = o.earlier {
+		if o.isNear(f, f.At) {
+			return true
+		}
+	}
+	return false
 }
 
 // noteBackOff puts the restart first for a consumer whose absences grow as Kubernetes' CrashLoopBackOff does. open has the

@@ -238,6 +238,11 @@ func (o *outage) until(at logs.Instant) *outage {
 	return &outage{at, at, o.first, o, o.number + 1}
 }
 
+// isNear reports whether a fault that lasted until some time was within a session timeout of the outage. A slow write fails late.
+func (o *outage) isNear(f *Fault, end logs.Instant) bool {
+	return elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.firstSign()) < kafka.DefaultSession
+}
+
 // span returns the first and the last failed write of all outages, or logs.NoTime.
 func (o *outage) span() (since, until logs.Instant) {
 	if o == nil {
@@ -265,8 +270,8 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			if f.Symptom == SymptomLateJoin {
 				end = max(f.At, f.Until)
 			}
-			near := elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.firstSign()) < kafka.DefaultSession // a slow write fails late
-			timerFailed := elapsed(f.At, o.from) < slowJoin && elapsed(o.to, f.At) < slowJoin                          // slow commits are not logged
+			near := o.isNear(f, end)
+			timerFailed := elapsed(f.At, o.from) < slowJoin && elapsed(o.to, f.At) < slowJoin // slow commits are not logged
 			// A stuck group writes little, so its last failed write can come long before an eviction.
 			blockedDuring := f.At > o.from && f.At.Add(-f.blocked) < o.to
 			inferredRollout := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && slices.Contains(f.Also, FaultSlow)

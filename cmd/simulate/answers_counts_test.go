@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"simulate/internal/drawn"
 	"simulate/internal/testenv"
 )
 
@@ -94,5 +95,15 @@ func TestAProbeRestartsAPodOnceForAllItsThreads(t *testing.T) {
 		saveApp(t, twelveMinutes, fleet, eventAt("3m", "pause", `who = "app-1"`, `for = "50s"`, `every = "4m"`, "times = 2"))
 
 		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "liveness probe (app-1): 2 restarts")
+	}
+}
+
+// With a shared client ID, a join during failed writes does not show that a process restarted.
+func TestFailedWritesKeepTheDoubtAboutASharedClientID(t *testing.T) {
+	for _, seed := range []uint64{146000152, 146000261, 146000496} {
+		planted := drawn.Plant(seed)
+		for _, b := range checkPlanted(t, planted, seed, asInProduction(seed, planted.Client)).breaches {
+			t.Errorf("seed %d: %s: %s", seed, b.kind, b.detail)
+		}
 	}
 }
