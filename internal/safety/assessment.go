@@ -137,6 +137,15 @@ func (a *Assessment) LeavesErrors() bool {
 	return fails && (len(a.Cured) == 0 || a.Fatal != "")
 }
 
+// CauseComesFirst reports whether the chosen settings should wait until the scenario's cause is fixed. Programs reach it through
+// tuning.Tune, so it stays. The command uses recommendation.CauseComesFirst, which knows more reasons.
+func (a *Assessment) CauseComesFirst() bool {
+	if a == nil || a.Cause == nil {
+		return false
+	}
+	return a.LeavesErrors() || a.WorsensCause() || a.CushionsLoop() || a.WaitsOutStall() || a.AwaitsBrokers()
+}
+
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.
 func (a *Assessment) IsMinor() bool {
 	if a.Daily == nil {
