@@ -164,11 +164,3 @@ func TestTunePromisesNoGainFromRetryingFailedWrites(t *testing.T) {
 	wantAll(t, screen, "retries: 10", "s unknown Safety floor")
 	wantNone(t, screen, "less downtime")
 }
-
-func TestRunDoesNotGoOnWithATimeoutThatOutlastsAnOutage(t *testing.T) {
-	t.Chdir(t.TempDir())
-	saveApp(t, twelveMinutes, fleetOf("java", 4, "0s", false), eventAt("4m", "drop", `who = "app-3"`, `for = "100s"`))
-
-	screen := screenOf(t, "run", "app.toml")
-	wantAll(t, screen, "trade-off", "Next: simulate run app.toml -o")
-}

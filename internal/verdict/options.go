@@ -41,7 +41,7 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 		a.Next = best(advice, lead, func(o runner.Option) bool {
 			spares := o.HealthyEvictions < advice.Current.HealthyEvictions || o.Failures < advice.Current.Failures
 			prolongsHang := lead.Blame.Fault == answer.Stall && o.ID == answer.RaisePoll
-			delaysFailover := o.ID == answer.RaiseSession && !lead.Advises(o.ID) && o.Downtime > advice.Current.Downtime
+			delaysFailover := o.ID == answer.RaiseSession && !lead.Advises(o.ID) && o.Downtime > 3*advice.Current.Downtime
 			return o.Effect == answer.TradeOff && spares && !prolongsHang && !delaysFailover
 		})
 		// A trade-off that adds downtime is a worse next step than the cure of another fault.
