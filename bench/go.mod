@@ -6,7 +6,7 @@ require (
 	github.com/emirpasic/gods/v2 v2.0.0-alpha
 	github.com/google/btree v1.1.3
 	github.com/tidwall/btree v1.8.2
-	github.com/twmb/franz-go v1.22.5
+	github.com/twmb/franz-go v1.22.6
 	github.com/twmb/franz-go/pkg/kfake v0.0.0-20260918054303-01f206a7e32c
 	github.com/twmb/franz-go/pkg/kmsg v1.15.3
 	github.com/zyedidia/generic v1.2.1
