@@ -63,7 +63,10 @@ type group struct {
 	removed   *Occurrence     // the cause of the latest removal
 	evicted   *Occurrence     // the same, of a running process
 	refused   *Occurrence     // the latest refusal at group.max.size, which can leave a join phase to its timers
+	failed    *process        // the latest one to fail with an error of its own; nil once it has partitions again
+	failure   *Occurrence     // that error
 	empty     bool
+	vacant    bool          // it has not been Stable since it was Empty
 	holder    *member       // of the instance ID that was last refused to another member
 	began     clock.Time    // of the latest rebalance
 	longBatch clock.Time    // when the latest long batch ends
@@ -229,9 +232,21 @@ func (g *group) trigger(at clock.Time, o *Occurrence) {
 	if g.empty && g.evicted != nil && g.evicted.Until > at && o.Kind.Planned() { // that consumer would work, but for its fault
 		o = g.evicted
 	}
+	if g.vacant {
+		o = g.behindVacancy(o)
+	}
 	if n := len(g.triggers); n == 0 || g.triggers[n-1].of != o {
 		g.triggers = append(g.triggers, trigger{at, o})
 	}
+}
+
+// behindVacancy returns what to charge for a group that a stop has left without members. A rollout empties the group only
+// because its new processes fail.
+func (g *group) behindVacancy(stop *Occurrence) *Occurrence {
+	if stop.Kind == answer.Deployment && g.failed != nil && g.rollout != nil && g.failure.At >= g.rollout.At {
+		return g.failure
+	}
+	return stop
 }
 
 func (g *group) lastTrigger() *Occurrence { return cmp.Or(g.triggerAt(clock.Never), g.startup) }
@@ -359,7 +374,8 @@ func (f *Fold) became(e *trace.Event, g *group) {
 	if n := len(g.unserved); n > 0 && e.To != wire.Dead {
 		g.unserved[n-1].Until = min(g.unserved[n-1].Until, e.At)
 	}
-	if g.empty = e.To == wire.Empty; g.empty {
+	g.empty = e.To == wire.Empty
+	if g.vacant = g.empty || g.vacant && e.To != wire.Stable; g.empty {
 		g.trigger(e.At, cmp.Or(g.removed, g.lastTrigger()))
 	}
 	switch {

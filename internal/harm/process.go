@@ -57,6 +57,9 @@ func (f *Fold) consumer(e *trace.Event, p *process) {
 		p.held += len(e.Partitions)
 		p.owned, p.assigned, p.joining, p.why, p.discards = p.held, e.At, false, nil, 0
 		p.group.formed = cmp.Or(p.group.formed, e.At)
+		if p.group.failed == p {
+			p.group.failed = nil
+		}
 	case trace.PartitionsRevoked, trace.PartitionsLost:
 		p.held = max(0, p.held-len(e.Partitions))
 	case trace.JoinSent:
@@ -87,6 +90,9 @@ func (f *Fold) consumer(e *trace.Event, p *process) {
 		p.why = p.behindError(e)
 		p.group.errors[moment{p.name, e.At}] = p.why
 		if p.why.Kind == answer.ClientError {
+			if e.Kind == trace.ConsumerFailed {
+				p.group.failed, p.group.failure = p, p.why
+			}
 			p.group.trigger(e.At, p.why)
 		}
 	}
@@ -185,7 +191,7 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 	p.members, p.held, p.stall = nil, 0, nil
 	p.group.trigger(e.At, exit)
 	if delete(p.group.running, p); len(p.group.running) == 0 {
-		p.group.deserted = append(p.group.deserted, trigger{e.At, p.exit})
+		p.group.deserted = append(p.group.deserted, trigger{e.At, p.group.behindVacancy(p.exit)})
 	}
 }
 

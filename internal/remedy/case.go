@@ -302,7 +302,7 @@ func rejoinsLate(f *scenario.Fleet) bool {
 // cooperate switches every fleet at once, because a group's members need a common assignor.
 func cooperate(s *scenario.Scenario, fleets []*scenario.Fleet) (changes []scenario.Change) {
 	for _, f := range fleets {
-		if !CanCooperate(f) || Migrated(s, f) != nil {
+		if !CanCooperate(f) || Migrated(s, f) != nil || changesAssignor(s, f) {
 			return nil
 		}
 		if !assignors.Cooperative(f.Plan.Config.Assignors) {

@@ -146,3 +146,11 @@ func mostRecords(s *scenario.Scenario, f *scenario.Fleet) int {
 	}
 	return most
 }
+
+// changesAssignor reports whether an event gives a fleet other assignors. An option that set them from the start would only
+// skip that rollout, or be overridden by it.
+func changesAssignor(s *scenario.Scenario, f *scenario.Fleet) bool {
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		return e.Plan != nil && Affects(&e, f) && !slices.Equal(e.Plan.Config.Assignors, f.Plan.Config.Assignors)
+	})
+}
