@@ -166,6 +166,6 @@ func TestTuneStartsWithTheFixForTheCauseWhenItsChangeIsForAnotherFault(t *testin
 	saveApp(t, underLoad(35), fleetOf("streams", 3, "1s", false)+"\nconfig.restore-time = \"3m\"",
 		eventAt("5m", "pause", `who = "app-1"`, `for = "70s"`)+eventAt("18m", "kill", `who = "app-3"`))
 
-	wantAll(t, screenOf(t, "tune", "app.toml"), "then tune again; the settings below are for another fault", "Try num.standby.replicas=1",
+	wantAll(t, screenOf(t, "tune", "app.toml"), "then tune again; the settings below prevent evictions that it leaves", "Try num.standby.replicas=1",
 		"session.timeout.ms=90000", "--set-b fleet.app.config.num.standby.replicas=1")
 }

@@ -268,7 +268,7 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 	case a.CushionsLoop():
 		return "stop the " + a.Cause.OtherLoop + ", then tune again; static membership may then be needless"
 	case a.Better != nil && a.Better.Complements:
-		return tryFirst(a) + ", then tune again; the settings below are for another fault"
+		return tryFirst(a) + ", then tune again; the settings below prevent evictions that it leaves"
 	case a.Better != nil && len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor):
 		return tryFirst(a) + "; the settings below are for the safety floor"
 	case a.Better != nil:
