@@ -270,6 +270,9 @@ func (g *group) faults(f *Fold) []Fault {
 	noteFailedWrites(all, g.causes.failedWrites)
 	rounds := g.course.rounds.list()
 	c.noteSlowHandlers(all, rounds)
+	if g.course.assignments != assignmentsOmitted {
+		noteUnsynced(all, rounds)
+	}
 	c.noteOverruns(all)
 	c.noteLateExpiries(all)
 	c.noteStaticLoops(all)

@@ -110,6 +110,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "slow assignor"
 	case k == FaultSlow && d == faultdetail.Handler:
 		return "slow handler"
+	case k == FaultSlow && d == faultdetail.Unsynced:
+		return "no poll() during the join"
 	case k == FaultSlow && d == faultdetail.OnAssign:
 		return "slow assign callback"
 	case k == FaultSlow && d == faultdetail.AfterAssignment:

@@ -80,6 +80,38 @@ func (c *classifier) lateAnswers() (all []lateAnswer) {
 	return all
 }
 
+// noteUnsynced points to the poll loop if, in several generations without an assignment, the members expire at the same instant.
+// Only the end of the join phase aligns their sessions, so none has sent a heartbeat since. A slow assignor silences only the leader.
+func noteUnsynced(all []Fault, rebalances []round) {
+	var silent []*Fault
+	var sessions []time.Duration
+	for i := range rebalances {
+		r := &rebalances[i]
+		if r.Prepared == logs.NoTime || r.Assigned != logs.NoTime {
+			continue
+		}
+		var expired []*Fault
+		for j := range all {
+			f := &all[j]
+			undecided := f.Symptom == SymptomExpired && f.Detail == NoDetail && len(f.Kinds) > 1
+			if undecided && elapsed(r.Until, f.At).Abs() < simultaneous {
+				expired = append(expired, f)
+			}
+		}
+		if len(expired) >= min(2, max(1, r.Members)) {
+			silent, sessions = append(silent, expired...), append(sessions, elapsed(r.Prepared, r.Until))
+		}
+	}
+	if len(sessions) < leastLoop || slices.Max(sessions)-slices.Min(sessions) > simultaneous {
+		return
+	}
+	for _, f := range silent {
+		f.Detail, f.Also, f.Handler, f.Evidence = faultdetail.Unsynced, nil, false, ""
+		f.conclude("Members joined, then sent nothing and expired "+roughly(sessions[0])+" later, again and again. "+
+			"Java sends no heartbeats from a join until its next poll().", FaultSlow, FaultNetwork)
+	}
+}
+
 // processedInJoin concludes slow processing if a Java member tried to commit between its JoinGroup and a late answer. It had
 // left poll() with records, and it sends no heartbeats until it reads that answer.
 func (f *Fault) processedInJoin(said []clue) bool {

@@ -78,7 +78,7 @@ var clients = map[string]Client{
 		Session: "session_timeout_ms", Heartbeat: "heartbeat_interval_ms", Poll: "max_poll_interval_ms",
 		Instance: "group_instance_id", Assignors: "partition_assignment_strategy", Request: "request_timeout_ms",
 		Records: "max_poll_records", Close: "Call consumer.close()", Shorten: "Process records faster",
-		earliest: "auto_offset_reset to earliest",
+		earliest: "auto_offset_reset to earliest", oneKind: true,
 	},
 	"aiokafka": {
 		Session: "session_timeout_ms", Heartbeat: "heartbeat_interval_ms", Poll: "max_poll_interval_ms and rebalance_timeout_ms",
@@ -110,6 +110,9 @@ func ClientNamed(library string) Client {
 
 // HasPollTimeout reports whether the library itself limits the time between polls.
 func (c Client) HasPollTimeout() bool { return strings.Contains(c.Poll, "poll") }
+
+// SwitchesInFullStop reports whether a group of this library must stop to become cooperative.
+func (c Client) SwitchesInFullStop() bool { return c.oneKind }
 
 // names returns the value of each placeholder of the catalogue.
 func (c Client) names() map[string]string {

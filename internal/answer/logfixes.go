@@ -19,6 +19,7 @@ var (
 		"Give each Connect cluster its own group.id and a single-partition config.storage.topic", "")
 	AwaitWarmUp         = define("await-warm-up", "Wait for the warm-up replicas, or raise max.warmup.replicas to finish sooner", "")
 	ShortenHandler      = define("shorten-handler", "Use smaller batches, or let the handler send heartbeats", "")
+	PollInJoin          = define("poll-in-join", "Keep calling poll() until the consumer has its partitions", "")
 	KeepClaim           = define("keep-claim", "Return from ConsumeClaim only when the session ends", "")
 	AssignIncrementally = define("assign-incrementally",
 		"Call incremental_assign() and incremental_unassign() in the rebalance callback", "")

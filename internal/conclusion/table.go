@@ -133,7 +133,7 @@ func obstacle(r *reproduce.Reproduction, id answer.FixID) string {
 		return "is not available in kafkajs or kafka-go."
 	case id == answer.Cooperative && mayBeAny:
 		return "needs a full stop in librdkafka, and is not available in kafkajs or kafka-go."
-	case id == answer.Cooperative && (library(r) == "librdkafka" || library(r) == "kafka-python"):
+	case id == answer.Cooperative && clientOf(r).SwitchesInFullStop():
 		return "needs a full stop of the group."
 	}
 	return ""

@@ -27,6 +27,7 @@ var SlowWork = map[incident.FaultDetail]Work{
 	faultdetail.Revoking:  {"kafka-python only: duration of the callback", answer.ShortenCallback},
 	faultdetail.OnAssign:  {"duration of onPartitionsAssigned", answer.ShortenCallback},
 	faultdetail.Handler:   {"batch duration in kafkajs, aiokafka or ruby-kafka", answer.ShortenHandler},
+	faultdetail.Unsynced:  {"a sleep or slow work after an empty poll()", answer.PollInJoin},
 
 	faultdetail.LateRejoin: {"duration of a batch or a revoke callback", answer.ShortenBatches},
 }

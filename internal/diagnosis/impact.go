@@ -115,6 +115,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			needsTimeout := removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
 			if lacksSession(f) && f.For == 0 {
 				in.Session = session
+				in.SessionFromWait = in.SessionFromWait || session > d.client.session && f.Detail == incident.DetailStays
 			} else if needsTimeout && f.For == 0 && f.Timeout == 0 {
 				in.DefaultTimeouts = true
 			}

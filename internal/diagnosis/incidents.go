@@ -117,7 +117,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		}
 		sum.OnePartition, sum.Unfinished = sum.OnePartition || in.OnePartition, sum.Unfinished || in.Unfinished
 		sum.DefaultTimeouts, sum.MaybeBusy = sum.DefaultTimeouts || in.DefaultTimeouts, sum.MaybeBusy || in.MaybeBusy
-		sum.Session = cmp.Or(sum.Session, in.Session)
+		sum.Session, sum.SessionFromWait = cmp.Or(sum.Session, in.Session), sum.SessionFromWait || in.SessionFromWait
 		sum.AllStopped, sum.KeptPolling = sum.AllStopped || in.AllStopped, sum.KeptPolling || in.KeptPolling
 		sum.Restarts = append(sum.Restarts, in.Restarts...)
 		sum.Harm += time.Duration(in.Count) * in.Harm

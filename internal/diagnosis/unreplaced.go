@@ -122,30 +122,37 @@ func (d *diagnoser) allLoggedStopped() findings {
 	return foundAt(last.At, finding.Inconclusive, "may have no members left", e)
 }
 
-// drained finds a group whose members left one by one without a replacement, and to which several joined as soon as it was
+// drained finds a group whose members left one by one without a replacement, and to which several joined soon after it was
 // empty. They had been running, and a broker does not log that it rejects a JoinGroup.
 func (d *diagnoser) drained() findings {
-	const leastSpread, atOnce = 10 * time.Second, 10 * time.Second // leaves that are closer together are a full stop
+	const leastSpread = 10 * time.Second   // leaves that are closer together are a full stop
+	const longestBackOff = 5 * time.Minute // of CrashLoopBackOff
 	emptied := first(d.Rebalances, func(r *incident.Rebalance) bool { return r.Ended == metrics.Emptied })
 	if emptied == nil || d.ClientView {
 		return nil
 	}
 	lastJoin := d.lastJoinBefore(emptied.Until)
-	joined := count(d.Fleet, func(m *incident.Member) bool {
-		return m.Joined >= emptied.Until && m.Joined.Sub(emptied.Until) < atOnce
-	})
 	left := slices.DeleteFunc(slices.Clone(d.leaves), func(f incident.Fault) bool { return f.At < lastJoin || f.At > emptied.Until })
-	if len(left) < 3 || joined < 2 || emptied.Until.Sub(left[0].At) < leastSpread {
+	if len(left) < 3 || emptied.Until.Sub(left[0].At) < leastSpread {
+		return nil
+	}
+	// A rejected process waits for its next restart, and that back-off has grown for as long as the group drained.
+	soon := min(emptied.Until.Sub(left[0].At), longestBackOff)
+	joined := count(d.Fleet, func(m *incident.Member) bool { return m.Joined >= emptied.Until && m.Joined.Sub(emptied.Until) < soon })
+	if joined < 2 {
 		return nil
 	}
 	e := finding.Explanation{
 		Name: incident.Restarts.String(), Title: "members not replaced", Lines: left[0].Lines,
-		Cause: fmt.Sprintf("%d members left over %s, and none joined. As soon as the group was empty, %d joined.",
+		Cause: fmt.Sprintf("%d members left over %s, and none joined. After the group was empty, %d joined.",
 			len(left), rounded.Duration(emptied.Until.Sub(left[0].At)), joined),
 	}
 	common := d.client.fixes(answer.CommonAssignor)
-	common[0].Change += "; librdkafka needs a full stop to change to cooperative-sticky"
+	common[0].Change += "; librdkafka and kafka-python need a full stop to change to cooperative-sticky"
 	offer(&e, "new consumers rejected", "their logs: INCONSISTENT_GROUP_PROTOCOL", common)
+	if !graceful(&left[0]) { // a stall of all members also makes them leave one by one
+		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.client.fixes(answer.RemoveStall))
+	}
 	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "full stop and start", Check: "the deployment's strategy is Recreate"})
 	return foundAt(left[0].At, finding.Inconclusive, "got no new member until the last old one had left", e)
 }

@@ -99,6 +99,9 @@ const Restarting = Visitor - 1
 // FullStop marks a group whose members all left, and were soon replaced. Only the causes of a reproduction have it.
 const FullStop = Restarting - 1
 
+// Unsynced marks the expiries of members that repeatedly sent nothing after a join phase.
+const Unsynced = FullStop - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

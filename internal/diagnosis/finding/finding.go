@@ -54,6 +54,7 @@ type Incident struct {
 	Downtime         time.Duration // partition-time, estimated; 0 if unknown
 	OnePartition     bool          // the logs do not show how many partitions a member has, so Downtime counts one
 	Session          time.Duration // the session timeout that Downtime assumes; 0 if it needs none, or a consumer listed it
+	SessionFromWait  bool          // only the length of a deployment's rebalance put Session above the default
 	DefaultTimeouts  bool          // Downtime rests on other timeouts that the logs do not show
 	AllStopped       bool          // Downtime is mostly a long rebalance, and assumes that it stopped every member
 	KeptPolling      bool          // Downtime leaves out a hang that may have come before an expiry

@@ -256,7 +256,9 @@ func impact(in *finding.Incident) []string {
 		if assumed != nil {
 			note = "The downtime assumes " + textfmt.Listed(assumed)
 		}
-		note += "."
+		if note += "."; in.SessionFromWait {
+			note += " If your timeout is shorter, the old members were busy or hung until they were killed."
+		}
 		if in.MaybeBusy {
 			downtime = textfmt.PartitionMinutes(in.Downtime) + " partition-minutes down or busy"
 			note = strings.Replace(note, "downtime", "figure", 1)
