@@ -3,6 +3,7 @@ package cluster
 import (
 	"bytes"
 	"crypto"
+	"crypto/sha1"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
@@ -179,10 +180,21 @@ func (s *store) addCertificate(der []byte) {
 	}
 }
 
+// withoutPassword gives a JKS file the checksum of an empty password. Java skips that check if no password is set, and
+// truststores are often used that way.
+func withoutPassword(jks []byte) []byte {
+	const salt = "Mighty Aphrodite" // fixed by the format
+	entries := jks[:max(0, len(jks)-sha1.Size)]
+	sum := sha1.Sum(slices.Concat([]byte(salt), entries))
+	return slices.Concat(entries, sum[:])
+}
+
 func (s *store) addJKS(content []byte, password string) error {
 	jks := keystore.New(keystore.WithOrderedAliases())
-	// Java reads a truststore without its password, which only guards the checksum at the end.
-	if err := jks.Load(bytes.NewReader(content), []byte(password)); err != nil && (password != "" || len(jks.Aliases()) == 0) {
+	if password == "" {
+		content = withoutPassword(content)
+	}
+	if err := jks.Load(bytes.NewReader(content), []byte(password)); err != nil {
 		return err
 	}
 	for _, alias := range jks.Aliases() {
