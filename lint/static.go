@@ -214,8 +214,11 @@ func staticIDRandom(v *view) {
 func instanceIDTaken(v *view) {
 	for i := range v.Fleets {
 		if f := &v.Fleets[i]; f.SharedInstanceID && v.most[f.Name] > 1 {
-			v.report(fleetKey(i, "instance-ids"), cure{"use a StatefulSet's pod name as the ID", "fleet." + f.Name + ".instance-ids=stable"},
-				"all replicas have the same group.instance.id, so the pods fence each other")
+			c := cure{"use a StatefulSet's pod name as the ID", "fleet." + f.Name + ".instance-ids=stable"}
+			if v.IsDeployment(f) { // its pod names change in every rollout
+				c = toDynamic(f, c.instead+", or %s")
+			}
+			v.report(fleetKey(i, "instance-ids"), c, "all replicas have the same group.instance.id, so the pods fence each other")
 		}
 	}
 	for i := range v.Events {

@@ -101,7 +101,7 @@ func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	notes.add(r.ID == answer.Dynamic && mayBeStreams, "Kafka Streams must also leave the group on close, if the application uses it.")
 	longSession := remedy.KeptSession(&s.Scenario.Fleets[0], &r.Scenario.Fleets[0])
 	notes.add(longSession != "", longSession)
-	notes.add(f.minor, "This addresses one of the lesser faults, not the first cause.")
+	notes.add(f.minor, "This addresses another fault than the first cause.")
 	notes.add(r.ID == answer.Static && s.draft.fleets[0].setting(sessionTimeout).origin == assumed,
 		"It needs stable pod names, which a Deployment lacks, and a session timeout of at least "+
 			remedy.Span(r.Scenario.Fleets[0].Plan.Config.SessionTimeout)+"; keep yours if it is longer.")

@@ -34,6 +34,8 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	stopsGroup := safety.ForRollout(s.present.cell.Loaded.Scenario, classic) == safety.ForFullStop
 	unclear := cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05
 	switch {
+	case (worth || endsErrors) && s.blames(answer.DuplicateID): // the search has made the migrated members dynamic
+		return false, "Not for this cause: it refuses a duplicate group.instance.id too."
 	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.group(), s.cause.Blame.Fault):
 		return false, "Not for this cause: it saves " + amount + unit + ", but only while the crashes go on."
 	case worth && s.gainsByTiming(ctx, classic, consumer):

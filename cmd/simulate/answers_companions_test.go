@@ -73,7 +73,7 @@ config.max.poll.records = 100`, "")
 	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
 
 	wantAll(t, screen, "longer stabilization window", "No setting is rated")
-	wantNone(t, screen, "lesser fault", "Each cell", "--expect goal")
+	wantNone(t, screen, "lesser fault", "other fault", "Each cell", "--expect goal")
 }
 
 func TestAnOptionWithoutNotesStillNamesItsBrokerRestart(t *testing.T) {

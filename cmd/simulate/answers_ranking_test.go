@@ -114,7 +114,7 @@ func TestAPauseDoesNotHideThatStreamsStaysOnClose(t *testing.T) {
 	wantAll(t, warnings, "leave the group on shutdown first")
 	wantNone(t, warnings, "--set fleet.app.config.session.timeout.ms")
 	wantAll(t, flatOutput("reproduce", "server.log", "--client", "streams", "-o", "incident.toml"),
-		"Fix Make this client leave the group", "StatefulSet", "The columns differ in a lesser fault")
+		"Fix Make this client leave the group", "StatefulSet", "The columns differ in another fault")
 	wantAll(t, screenOf(t, "tune", "app.toml"), "o more healthy evictions in the scenario")
 }
 

@@ -54,3 +54,17 @@ func TestReproduceFixesSlowStaticRestartsBesideAnUndecidedFault(t *testing.T) {
 		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "Fix Restart static members", "Try A Remove group.instance.id")
 	}
 }
+
+func TestNoTimeoutOrProtocolIsOfferedForASharedInstanceID(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(20), fleetOf("java", 3, "10s", true)+"\ninstance-ids = \"shared\"\npod.kind = \"deployment\"", "")
+
+	screen := flatOutput("tune", "app.toml")
+	wantAll(t, screen, "KIP-848 Not for this cause")
+	wantNone(t, screen, "Shorten the session timeout", "no restart")
+
+	// Pod names are no stable IDs in a Deployment.
+	wantAll(t, flatOutput("lint", "app.toml"), "--set fleet.app.static=false")
+	wantAll(t, screenOf(t, "lint", "app.toml", "--set", "fleet.app.static=false"), "0 errors, 0 warnings")
+}

@@ -116,3 +116,17 @@ func TestTuneOffersStableIDsAndDynamicMembersAsAlternatives(t *testing.T) {
 		eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
 	wantAll(t, screenOf(t, "tune", "app.toml"), "survives a restart. Or apply the change below instead.", "Remove group.instance.id")
 }
+
+// A leave without a reason is either harmless or a hang that costs far more than the coordinator's move.
+func TestReproduceCallsNoFaultLesserThatMayCostMost(t *testing.T) {
+	t.Chdir(t.TempDir())
+	crash := eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, "graceful = false")
+	for _, client := range []string{"kafka-python", "librdkafka"} {
+		saveLog(t, "brokers.count = 3\n"+underLoad(30), fleetOf(client, 4, "2s", false), crash+eventAt("14m", "stall", `who = "app-2"`, `for = "8m"`))
+
+		screen := flatOutput("reproduce", "server.log", "-o", client+".toml")
+
+		wantAll(t, screen, "coordinator move in app, but another fault may be worse")
+		wantNone(t, screen, "lesser")
+	}
+}

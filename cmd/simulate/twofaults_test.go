@@ -83,7 +83,7 @@ func TestAColumnWithoutTheCallbackSaysSo(t *testing.T) {
 		eventAt("5m", "pause", `who = "app-3"`, `for = "70s"`)+eventAt("14m", "slow-revoke", `who = "app-1"`, `for = "6m"`)+
 			eventAt("15m", "scale", `who = "app"`, "to = 8"))
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
-	wantAll(t, screen, "If slow batches", "limit callbacks", "The columns differ in a lesser fault", "and A (for another fault)")
+	wantAll(t, screen, "If slow batches", "limit callbacks", "The columns differ in another fault", "and A (for another fault)")
 }
 
 func TestTuneDoesNotBlameTheBrokersForTheEvictionsOfAStall(t *testing.T) {

@@ -253,6 +253,7 @@ type Incident struct {
 
 	OnlyBlocker     bool // a problem that no consumer setting fixes is the whole answer, so there is no table
 	LesserColumns   bool // Repair is for the cause, and the hypotheses are about another fault
+	OtherMayBeWorse bool // that other fault can cost far more than the cause
 	NamesHypotheses bool // the answer mentions the hypotheses, so it has to state what each assumes
 	OffersGoal      bool // the scenario can become a regression test for a rated fix
 

@@ -1,8 +1,10 @@
 package conclusion
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/internal/answer"
@@ -34,6 +36,13 @@ func columns(r *reproduce.Reproduction) (names []string) {
 		names = append(names, name)
 	}
 	return names
+}
+
+// dominatesDowntime reports whether the fault in which the hypotheses differ causes most of the downtime under one of them.
+func dominatesDowntime(current []reproduce.Outcome) bool {
+	byDowntime := func(a, b reproduce.Outcome) int { return cmp.Compare(a.Downtime, b.Downtime) }
+	least, most := slices.MinFunc(current, byDowntime).Downtime, slices.MaxFunc(current, byDowntime).Downtime
+	return most-least > max(least, time.Minute)
 }
 
 // lacksCallback reports whether only other hypotheses have a slow callback, so that its fix sets nothing under this one.

@@ -146,7 +146,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	keepsPlace := slowest.Static && l.Crash < slowest.Plan.Config.SessionTimeout-2*slowest.Plan.Config.HeartbeatInterval
 	keepsState := l.Crash < remedy.ColdRestore(slowest)
 	l.Static = slowest.Static
-	if (keepsPlace || keepsState) && hasPeers(fleets) {
+	if (keepsPlace || keepsState) && hasPeers(fleets) && !slowest.SharedInstanceID { // the peers would only fence each other
 		l.Lost = r.Lost(ctx, s, group)
 	}
 	l.Deployment = r.outage(ctx, ownOr(s, group, isDeployment, standardDeployment(s, group)))

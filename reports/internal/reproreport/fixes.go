@@ -61,7 +61,7 @@ func (p *page) fixTable() {
 	}
 	if several {
 		if t.Head = []string{"Fix"}; p.a.LesserColumns && p.a.Try >= 0 {
-			t.Head[0] = "Fix, by lesser fault"
+			t.Head[0] = "Fix, by other fault"
 		}
 		for _, name := range p.a.Columns {
 			t.Head = append(t.Head, "If "+name)
@@ -139,7 +139,7 @@ func (p *page) fix() {
 	switch several := len(p.r.Current) > 1; {
 	case a.Try < 0 && several:
 		if a.LesserColumns {
-			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns differ in a lesser fault.")
+			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns differ in another fault.")
 		}
 		if p.candidates(true); a.Candidates == nil && a.Unless == "" {
 			p.Labelled("Check", a.Withheld)
@@ -169,7 +169,7 @@ func (p *page) candidates(advise bool) {
 	}
 	lines := []string{"The logs cannot decide. Find the fault, then rerun with --assume."}
 	if p.a.LesserColumns {
-		lines[0] = "The logs cannot decide the lesser fault. Find it, then use --assume."
+		lines[0] = "The logs cannot decide the other fault. Find it, then use --assume."
 	}
 	for _, c := range p.a.Candidates {
 		plausible := c.Mismatch == "" || c.Likeliest

@@ -161,6 +161,9 @@ func headline(r *reproduce.Reproduction, a *answer.Incident) string {
 			what = r.Causes[0].Title(r.Assumed) + " (assumed) in " + group
 		}
 	}
+	if a.OtherMayBeWorse {
+		what += ", but another fault may be worse"
+	}
 	if r.Routine && (r.EpochsOnly || a.LacksLines) {
 		what += " (no fault logged)"
 	} else if r.Routine {
