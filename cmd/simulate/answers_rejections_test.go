@@ -164,3 +164,13 @@ func TestTunePromisesNoGainFromRetryingFailedWrites(t *testing.T) {
 	wantAll(t, screen, "retries: 10", "s unknown Safety floor")
 	wantNone(t, screen, "less downtime")
 }
+
+func TestRunDoesNotGoOnWithATimeoutThatItDoesNotAdvise(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("java", 4, "0s", false), eventAt("4m", "drop", `who = "app-3"`, `for = "100s"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "trade-off", "Next: simulate run app.toml -o")
+
+	saveApp(t, twelveMinutes, fleetOf("franz-go", 4, "0s", false)+"\nconfig.group.protocol = \"consumer\"\npod.scheduling = \"2s\"",
+		eventAt("82s", "restart", `who = "app-4"`, "graceful = false", `down = "8s"`)+eventAt("191s", "pause", `who = "app-1"`, `for = "72s"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "A) close the consumer on exit", "--set-b event.1.graceful=true")
+}

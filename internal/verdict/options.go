@@ -38,19 +38,7 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 		return o.Effect == answer.Helps && !needless && !outdone
 	})
 	if a.Next = a.Try; a.Try < 0 {
-		a.Next = best(advice, lead, func(o runner.Option) bool {
-			spares := o.HealthyEvictions < advice.Current.HealthyEvictions || o.Failures < advice.Current.Failures
-			prolongsHang := lead.Blame.Fault == answer.Stall && o.ID == answer.RaisePoll
-			delaysFailover := o.ID == answer.RaiseSession && !lead.Advises(o.ID) && o.Downtime > 3*advice.Current.Downtime
-			return o.Effect == answer.TradeOff && spares && !prolongsHang && !delaysFailover
-		})
-		// A trade-off that adds downtime is a worse next step than the cure of another fault.
-		halves := func(o runner.Option) bool {
-			return o.Effect == answer.Helps && !o.Removal && 2*o.Downtime < advice.Current.Downtime
-		}
-		if i := slices.IndexFunc(advice.Options, halves); i >= 0 && a.Next >= 0 && advice.Options[a.Next].Downtime > advice.Current.Downtime {
-			a.Next = i
-		}
+		a.Next = nextWithoutCure(advice, lead)
 	} else {
 		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.
 		lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
@@ -65,6 +53,28 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 		}
 	}
 	g.noteTrigger(a, advice)
+}
+
+// nextWithoutCure returns the option to examine if none helps with the verdict's fault at no cost, or -1.
+func nextWithoutCure(advice *runner.GroupAdvice, lead *answer.Finding) int {
+	now := &advice.Current
+	tradeOff := best(advice, lead, func(o runner.Option) bool {
+		spares := o.HealthyEvictions < now.HealthyEvictions || o.Failures < now.Failures
+		prolongsHang := lead.Blame.Fault == answer.Stall && o.ID == answer.RaisePoll
+		return o.Effect == answer.TradeOff && spares && !prolongsHang
+	})
+	if tradeOff < 0 || advice.Options[tradeOff].Downtime <= now.Downtime {
+		return tradeOff
+	}
+	// A trade-off that adds downtime is a worse next step than the cure of another fault.
+	cure := slices.IndexFunc(advice.Options, func(o runner.Option) bool {
+		return o.Effect == answer.Helps && !o.Removal && 3*o.Downtime < 2*now.Downtime
+	})
+	delaysFailover := advice.Options[tradeOff].ID == answer.RaiseSession && !lead.Advises(answer.RaiseSession)
+	if cure >= 0 || delaysFailover {
+		return cure
+	}
+	return tradeOff
 }
 
 // noteTrigger puts a fix for the autoscaler first if it gains far more than the verdict's own, or as much while that one adds
