@@ -412,6 +412,7 @@ func (k *consumerClassifier) rebalanceTimeout(f *Fault, i int) {
 	f.Callback = inCallback(said, f.At)
 	f.conclude(f.subject()+" was evicted because it did not revoke its partitions within the rebalance timeout.", FaultSlow)
 	if took := k.changes[i].took; took > 0 {
+		f.limit = took
 		f.Evidence += " The new owners waited " + roughly(took) + "."
 	}
 	if f.stuckCommit(said) || firstClue(said, clue.pollTimeout) != nil {

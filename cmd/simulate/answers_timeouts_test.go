@@ -333,3 +333,41 @@ func TestAnalyzeAssumesNoLongerSessionTimeoutForMembersThatWereBusy(t *testing.T
 		wantAll(t, screenOf(t, "analyze", "server.log"), "assumes a 45s session timeout")
 	}
 }
+
+func TestAnalyzeTakesTheRebalanceTimeoutFromTheFencing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, minutes := range []int{1, 2, 8} {
+		fleet := fmt.Sprintf("count = 4\nconfig.group.protocol = \"consumer\"\nconfig.max.poll.interval.ms = %d", minutes*60_000)
+		saveLog(t, underLoad(30), fleet, eventAt("12m", "slow-revoke", `who = "app-1"`, fmt.Sprintf(`for = "%dm"`, minutes+1))+
+			eventAt("13m", "scale", `who = "app"`, "to = 6"))
+
+		screen := flatOutput("analyze", "server.log")
+
+		wantAll(t, screen, fmt.Sprintf("Impact %d.0 partition-minutes", minutes))
+		wantNone(t, screen, "default timeouts")
+	}
+}
+
+func TestTuneBlamesNoSessionTimeoutForASlowCallback(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	const fleet = "count = 4\nconfig.group.protocol = \"consumer\"\nconfig.max.poll.interval.ms = 120000"
+	drop := eventAt("22m", "drop", `who = ["app-2", "app-3"]`, `for = "80s"`)
+	saveApp(t, underLoad(35), fleet, eventAt("7m", "slow-revoke", `who = "app-1"`, `for = "3m"`)+eventAt("8m", "scale", `who = "app"`, "to = 6")+drop)
+	wantAll(t, flatOutput("tune", "app.toml"), "FIX THE CAUSE", "another fault also evicts healthy consumers", "Cause Slow callback")
+
+	saveApp(t, underLoad(35), fleet, drop)
+	wantNone(t, flatOutput("tune", "app.toml"), "another fault")
+}
+
+func TestReproduceDoesNotPresentTheLongestWaitAsTypical(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var events string
+	for i, stall := range []string{"20s", "70s", "22s", "25s"} {
+		at := fmt.Sprintf("%dm", 4*(i+1))
+		events += eventAt(at, "stall", `who = "app-1"`, fmt.Sprintf("for = %q", stall)) + eventAt(at+"1s", "scale", `who = "app"`, fmt.Sprintf("to = %d", 4+i))
+	}
+	saveLog(t, underLoad(20), "count = 3", events)
+
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "waited 1m09s", "Most late rejoins took at most 24s")
+}

@@ -137,6 +137,7 @@ type Blame struct {
 	Futile           time.Duration // partition-time that counts as consumption, but made no progress
 	Longest          time.Duration // of its occurrences
 	HealthyEvictions int
+	BySession        bool // the session timeout caused one of them
 	Blocking         bool // a rebalance was stuck on it
 	Stale            bool // a member stayed in the group after its process had exited
 	Guessed          bool // the scenario only assumes the fault

@@ -114,6 +114,9 @@ func ShorterWaits(same []incident.Fault, worst *incident.Fault) string {
 	if next := waits[len(waits)-2]; 5*next < worst.Until.Sub(worst.At) {
 		return "No other late rejoin took more than " + rounded.Duration(next) + "."
 	}
+	if median := waits[len(waits)/2]; 3*median < 2*worst.Until.Sub(worst.At) {
+		return "Most late rejoins took at most " + rounded.Duration(median) + "."
+	}
 	return ""
 }
 

@@ -112,7 +112,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 				in.Members = append(in.Members, finding.Member{Client: f.Client, At: f.At})
 			}
 			countEviction(in, f, d.lostMembers() > 0 || Awaited(f))
-			needsTimeout := removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
+			timeoutLogged := f.Symptom == incident.SymptomNotRejoined && f.UsesConsumerProtocol() && !d.ClientView
+			needsTimeout := removal(f) && !timeoutLogged || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
 			if lacksSession(f) && f.For == 0 {
 				in.Session = session
 				in.SessionFromWait = in.SessionFromWait || session > d.client.session && f.Detail == incident.DetailStays

@@ -201,6 +201,7 @@ func (f *Fault) Blame() *answer.Blame {
 	for _, r := range f.Removals {
 		if r.Healthy {
 			b.HealthyEvictions++
+			b.BySession = b.BySession || BySession(r.Eviction)
 		}
 	}
 	return b

@@ -103,6 +103,12 @@ func hasSeriousCause(a *safety.Assessment) bool {
 // outranksEvictions reports whether a serious cause comes before the fault that evicts healthy consumers.
 func outranksEvictions(a *safety.Assessment) bool { return hasSeriousCause(a) && a.CauseEvictsNoOne() }
 
+// sessionIsForOtherFault reports whether the search has rejected a longer session timeout, but another timeout evicts in the cause.
+func sessionIsForOtherFault(a *safety.Assessment) bool {
+	rejected := (a.Capped || a.AboveLimit > 0) && !a.ProbeKills && !a.AwaitsBrokers()
+	return rejected && a.Cause != nil && a.Cause.Besides != "" && a.Cause.Blame.HealthyEvictions > 0 && !a.Cause.Blame.BySession
+}
+
 // evictsOnlyWithJitter reports whether run shows one fault and no healthy eviction. The search varies the timing, so it can find some.
 func evictsOnlyWithJitter(a *safety.Assessment) bool {
 	return a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0 && a.Cause.Besides == ""
@@ -187,6 +193,11 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = fixCause, "no timeout removes that cause; another fault evicts healthy consumers"
 	case t.Margin != nil && t.Margin.Evicts && a.Better != nil && a.CauseEvictsNoOne():
 		f.Title, f.Summary = fixCause, tryFirst(a)+"; another fault evicts healthy consumers"
+	case t.Margin != nil && t.Margin.Evicts && sessionIsForOtherFault(a):
+		f.Title, f.Summary = fixCause, "no session timeout removes that cause; another fault also evicts healthy consumers"
+		if a.Better != nil {
+			f.Summary = tryFirst(a) + "; another fault also evicts healthy consumers"
+		}
 	case t.Margin != nil && t.Margin.Evicts && evictsOnlyWithJitter(a) && (a.Better != nil || hasSeriousCause(a)):
 		f.Title, f.Summary = fixCause, "no timeout removes that cause; some runs also evict healthy consumers"
 		if a.Better != nil {
