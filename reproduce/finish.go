@@ -164,11 +164,16 @@ func (d *draft) doubts() []string {
 	}
 	note(d.story.vague || d.story.sketch, "the other members, and the coordinator's reason for each rebalance")
 	records := map[bool]string{false: "no records", true: "an endless backlog"}[d.choices.batch > 0]
+	callbacks := "instant callbacks"
+	if slices.ContainsFunc(d.fleets, func(f *fleet) bool { return d.revokeCallback(f) > 0 }) {
+		callbacks = "an assumed revoke callback"
+	}
 	if d.story.subscribed == d.partitions() && d.choices.givenPartitions == 0 {
-		note(true, fmt.Sprintf("the processing time, so the cluster's load is left out (the scenario has the cluster's %s, %s and instant callbacks)",
-			metrics.Plural(d.partitions(), "partition"), records))
+		note(true, fmt.Sprintf("the processing time, so the cluster's load is left out (the scenario has the cluster's %s, %s and %s)",
+			metrics.Plural(d.partitions(), "partition"), records, callbacks))
 	} else {
-		note(true, fmt.Sprintf("the workload (the scenario has %s, %s and instant callbacks)", metrics.Plural(d.topics*d.partitions(), "partition"), records))
+		note(true, fmt.Sprintf("the workload (the scenario has %s, %s and %s)",
+			metrics.Plural(d.topics*d.partitions(), "partition"), records, callbacks))
 	}
 	note(d.warmUp > 0, "when the existing members joined")
 	return all

@@ -324,6 +324,11 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		for _, v := range slices.Concat([]setting{f.client}, f.settings) {
 			r.Settings = append(r.Settings, Inferred{Fleet: f.name, Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})
 		}
+		if callback := t.draft.revokeCallback(f); callback >= incident.LateJoin {
+			r.Settings = append(r.Settings, Inferred{
+				Fleet: f.name, Key: "on-revoke", Value: callback.Round(time.Second).String(), Origin: string(assumed), Why: whyRevokeCallback,
+			})
+		}
 	}
 	for _, v := range t.draft.broker {
 		r.Settings = append(r.Settings, Inferred{Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})

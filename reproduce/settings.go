@@ -266,6 +266,16 @@ func (s *story) followsUp(i int) bool {
 	return assigned >= 0 && s.at(i)-s.at(assigned) < atOnce
 }
 
+const whyRevokeCallback = "members rejoin this long after losing partitions"
+
+// revokeCallback returns how long the scenario assumes a fleet's revoke callback to take.
+func (d *draft) revokeCallback(f *fleet) time.Duration {
+	if profile := f.profile(); d.story.loggedBatch() == 0 && (profile.OnJava() || profile.Name == "franz-go") {
+		return max(0, d.story.drain())
+	}
+	return 0
+}
+
 // drain returns how long members take at least to give away the partitions that an assignment takes from them; 0 where some
 // do so at once, or nobody does.
 func (s *story) drain() time.Duration {

@@ -197,8 +197,8 @@ func (d *draft) writeFleet(b *strings.Builder, f *fleet) {
 	if d.throws() && !slices.Contains(profile.Inert, "poll-again") {
 		line("poll-again = \"1s\"  # assumed: the application polls again after an exception")
 	}
-	if drain := d.story.drain(); drain > 0 && d.story.loggedBatch() == 0 && (profile.OnJava() || profile.Name == "franz-go") {
-		line("on-revoke = %s  # assumed: members rejoin this long after losing partitions", span(drain))
+	if callback := d.revokeCallback(f); callback > 0 {
+		line("on-revoke = %s  # assumed: %s", span(callback), whyRevokeCallback)
 	}
 	if d.choices.batch > 0 {
 		d.writeBatches(b, f)

@@ -241,3 +241,41 @@ fleet = [{ name = "ledger", client = "java-3.9", topics = ["ledger"], count = 6,
 	wantAll(t, screen, "Fix the brokers")
 	wantNone(t, screen, "Try A", "rule out slow offset commits")
 }
+
+func TestReproduceStatesTheCallbackThatItAssumes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	events := eventAt("4m", "scale", `who = "app"`, "to = 6") + eventAt("10m", "scale", `who = "app"`, "to = 9")
+	const fleet = "count = 3\nconfig.partition.assignment.strategy = \"cooperative-sticky\""
+
+	saveLog(t, underLoad(20), fleet+"\non-revoke = \"20s\"", events)
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "slow.toml"), "on-revoke=2")
+	wantNone(t, flatOutput("reproduce", "server.log"), "instant")
+
+	saveLog(t, underLoad(20), fleet, events)
+	wantNone(t, flatOutput("reproduce", "server.log", "-o", "quick.toml"), "on-revoke")
+}
+
+func TestAFixForADeploymentIsNotChargedWithAnotherEviction(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "35m"
+topic = [{ name = "stock", partitions = 16, rate = "160/s" }]
+event = [
+  { at = "7m", do = "rollout", who = "stock", kind = "statefulset" },
+  { at = "24m", do = "restart", who = "stock-2", graceful = false, down = "4m" },
+]
+[[fleet]]
+name = "stock"
+topics = ["stock"]
+start.every = "500ms"
+per-record = "5ms"
+pod.kind = "statefulset"
+config.session.timeout.ms = 30000
+`+fleetOf("java", 4, "55s", true))
+	saveLogOfApp(t)
+
+	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
+
+	wantAll(t, screen, "dynamic membership", "If deployment")
+	wantNone(t, screen, "evictions remain")
+}

@@ -108,6 +108,7 @@ func caveat(current, fixed reproduce.Outcome) string {
 	switch {
 	case fixed.Effect != reproduce.Helps:
 		return "trade-off"
+	case current.Fault == incident.FaultDeployment: // it evicts no healthy consumer, so those belong to another fault
 	case fixed.HealthyEvictions >= 1 && 2*fixed.HealthyEvictions > current.HealthyEvictions:
 		return "evictions remain"
 	}

@@ -282,7 +282,7 @@ func settingText(setting string) string {
 
 // isDecisive reports whether a setting stays in the report when the screen is full.
 func isDecisive(key string) bool {
-	return key == "client" || strings.Contains(key, "timeout") || strings.Contains(key, "poll")
+	return key == "client" || key == "on-revoke" || strings.Contains(key, "timeout") || strings.Contains(key, "poll")
 }
 
 // assumed names the client settings that no log line or flag states.
