@@ -87,14 +87,14 @@ func noteUnsynced(all []Fault, rebalances []round) {
 	var sessions []time.Duration
 	for i := range rebalances {
 		r := &rebalances[i]
-		if r.Prepared == logs.NoTime || r.Assigned != logs.NoTime {
+		if waited := elapsed(r.Prepared, r.Until); waited < prompt || r.Assigned != logs.NoTime {
 			continue
 		}
 		var expired []*Fault
 		for j := range all {
 			f := &all[j]
 			undecided := f.Symptom == SymptomExpired && f.Detail == NoDetail && len(f.Kinds) > 1
-			if undecided && elapsed(r.Until, f.At).Abs() < simultaneous {
+			if undecided && f.At != logs.NoTime && elapsed(r.Until, f.At).Abs() < simultaneous {
 				expired = append(expired, f)
 			}
 		}
