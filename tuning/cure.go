@@ -448,6 +448,7 @@ func (s *Search) checks(c *candidate) []safety.Check {
 type objection struct {
 	reason string        // "" if it is safe
 	guess  *safety.Guess // set if it would be safe with the values as assumed
+	check  string        // the name of the check that has no margin
 }
 
 // objection compares a change with the settings before it. A shorter timeout has to pass its checks with their margin,
@@ -465,10 +466,10 @@ func (s *Search) objection(ctx context.Context, from, to *candidate) (o objectio
 			return objection{reason: moreEvictions}
 		case after.HasLessTimeThan(&before, s.silent != nil) && !s.faults.Harms(ctx, before.Fault, n), s.faults.Worse(ctx, before.Longer, after.Longer, n):
 			if after.Guess == nil {
-				return objection{reason: noMargin}
+				return objection{reason: noMargin, check: after.Name}
 			}
 			if o.guess == nil {
-				o = objection{noMargin, after.Guess}
+				o = objection{noMargin, after.Guess, after.Name}
 			}
 		}
 	}

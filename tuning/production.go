@@ -226,7 +226,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 			a.Ranges = nil // no value is safe then
 		}
 		s.warnOfOtherLoads(then)
-		a.Tight = s.tightSession(ctx, a)
+		a.Tight, a.TightIn = s.tightSession(ctx, a)
 		a.KeptStatic = s.keepsStatic(now, s.fleets(now)[0]) && safety.HasDeployment(now, s.group())
 		session := s.expose(now, s.blamedFleet(now), remedy.Usual).Session
 		a.WaitsLongForCrashes = session.Failure && !session.Transient && min(session.Value, a.Current.Crash) > 2*answer.DefaultSession

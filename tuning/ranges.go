@@ -111,27 +111,31 @@ func (s *Search) longestSafeSession(ctx context.Context, best *candidate, chosen
 }
 
 // tightSession returns the session timeout that the other commands propose for the longest pause, if the search chose a longer
-// one only for its margin. The backlog after a pause can use that up. Otherwise it returns 0.
-func (s *Search) tightSession(ctx context.Context, a *safety.Assessment) time.Duration {
+// one only for its margin in a check. The backlog after a pause can use that up. Otherwise it returns 0.
+func (s *Search) tightSession(ctx context.Context, a *safety.Assessment) (session time.Duration, check string) {
 	if a.Ranges == nil || !a.Applies(answer.RaiseSession) || !s.blames(answer.Pause) {
-		return 0
+		return 0, ""
 	}
 	of := s.best.cell.Loaded.Scenario
 	c := &s.blamedFleet(of).Plan.Config
 	proposed := answer.Covering(s.exposure(of).Pause, c.HeartbeatInterval)
 	if proposed >= c.SessionTimeout {
-		return 0
+		return 0, ""
 	}
 	shorter := s.step(s.best, s.knobs.session, remedy.Span(proposed)).to
-	if shorter == nil || s.objection(ctx, s.best, shorter).reason != noMargin {
-		return 0
+	if shorter == nil {
+		return 0, ""
+	}
+	o := s.objection(ctx, s.best, shorter)
+	if o.reason != noMargin {
+		return 0, ""
 	}
 	for i := range s.checks(shorter) { // the objection is only that of the first check
 		if s.fails(ctx, shorter, i) {
-			return 0
+			return 0, ""
 		}
 	}
-	return proposed
+	return proposed, o.check
 }
 
 // hasLittleToSpare reports whether a fault would exceed its limit if it lasted 20% longer.

@@ -47,6 +47,10 @@ func TestTuneSaysWhyItsSessionIsLongerThanThatOfRun(t *testing.T) {
 	wantAll(t, screenOf(t, "run", "app.toml"), "session.timeout.ms=30s")
 	wantAll(t, screenOf(t, "tune", "app.toml"), "session_timeout_ms=45000", "A session timeout of 30s also ends the evictions")
 
+	// That margin can concern the safety floor, and not the pauses.
+	saveApp(t, load, fleetOf("sarama", 4, "0s", false), eventAt("3m", "pause", `who = "app-3"`, `for = "14s"`, `every = "4m"`, "times = 4"))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "25s also ends the evictions, but leaves no margin in a 10s network drop")
+
 	saveApp(t, load, fleetOf("java", 4, "0s", false)+"\nconfig.session.timeout.ms = \"10s\"", pauses)
 
 	wantNone(t, screenOf(t, "tune", "app.toml"), "also ends the evictions")

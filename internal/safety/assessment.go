@@ -49,6 +49,7 @@ type Assessment struct {
 
 	Redelivered int64         // the records that the chosen settings add to the redeliveries of one fault, if they are many
 	Tight       time.Duration // a shorter session timeout that also ends the evictions, but has no margin; or 0
+	TightIn     string        // the fault for which it has none
 	AboveLimit  time.Duration // the session timeout that would outlast the longest pause, if the brokers refuse it; or 0
 
 	Conflicting      []string // the faults whose cure is unsafe in another test

@@ -54,7 +54,7 @@ func besideVerdict(t *tuning.Tune, headline *answer.Finding) []labelled {
 	}
 	result := []string{headline.Gain}
 	if a.Tight > 0 {
-		result = append(result, "A session timeout of "+metrics.Brief(a.Tight)+" also ends the evictions, but not if the faults last 1.5 times as long.")
+		result = append(result, "A session timeout of "+metrics.Brief(a.Tight)+" also ends the evictions, but leaves no margin in "+a.TightIn+".")
 	}
 	return labels(labelled{"Cause", []string{cause(a)}}, labelled{"Try", better(a)}, labelled{"Result", result},
 		labelled{"Effect", effect}, labelled{"Remains", []string{headline.Unsafe}}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
