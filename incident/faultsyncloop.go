@@ -87,7 +87,8 @@ func noteUnsynced(all []Fault, rebalances []round) {
 	var sessions []time.Duration
 	for i := range rebalances {
 		r := &rebalances[i]
-		if waited := elapsed(r.Prepared, r.Until); waited < prompt || r.Assigned != logs.NoTime {
+		waited := elapsed(r.Prepared, r.Until)
+		if waited < prompt || r.Assigned != logs.NoTime {
 			continue
 		}
 		var expired []*Fault
@@ -99,7 +100,7 @@ func noteUnsynced(all []Fault, rebalances []round) {
 			}
 		}
 		if len(expired) >= min(2, max(1, r.Members)) {
-			silent, sessions = append(silent, expired...), append(sessions, elapsed(r.Prepared, r.Until))
+			silent, sessions = append(silent, expired...), append(sessions, waited)
 		}
 	}
 	if len(sessions) < leastLoop || slices.Max(sessions)-slices.Min(sessions) > simultaneous {

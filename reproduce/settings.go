@@ -271,7 +271,7 @@ const whyRevokeCallback = "members rejoin this long after losing partitions"
 // revokeCallback returns how long the scenario assumes a fleet's revoke callback to take.
 func (d *draft) revokeCallback(f *fleet) time.Duration {
 	if profile := f.profile(); d.story.loggedBatch() == 0 && (profile.OnJava() || profile.Name == "franz-go") {
-		return max(0, d.story.drain())
+		return d.story.drain()
 	}
 	return 0
 }

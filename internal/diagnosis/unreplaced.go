@@ -133,19 +133,20 @@ func (d *diagnoser) drained() findings {
 	}
 	lastJoin := d.lastJoinBefore(emptied.Until)
 	left := slices.DeleteFunc(slices.Clone(d.leaves), func(f incident.Fault) bool { return f.At < lastJoin || f.At > emptied.Until })
-	if len(left) < 3 || emptied.Until.Sub(left[0].At) < leastSpread {
+	if len(left) < 3 {
 		return nil
 	}
+	spread := emptied.Until.Sub(left[0].At)
 	// A rejected process waits for its next restart, and that back-off has grown for as long as the group drained.
-	soon := min(emptied.Until.Sub(left[0].At), longestBackOff)
+	soon := min(spread, longestBackOff)
 	joined := count(d.Fleet, func(m *incident.Member) bool { return m.Joined >= emptied.Until && m.Joined.Sub(emptied.Until) < soon })
-	if joined < 2 {
+	if spread < leastSpread || joined < 2 {
 		return nil
 	}
 	e := finding.Explanation{
 		Name: incident.Restarts.String(), Title: "members not replaced", Lines: left[0].Lines,
 		Cause: fmt.Sprintf("%d members left over %s, and none joined. After the group was empty, %d joined.",
-			len(left), rounded.Duration(emptied.Until.Sub(left[0].At)), joined),
+			len(left), rounded.Duration(spread), joined),
 	}
 	common := d.client.fixes(answer.CommonAssignor)
 	common[0].Change += "; librdkafka and kafka-python need a full stop to change to cooperative-sticky"

@@ -375,7 +375,8 @@ func (f *Fold) became(e *trace.Event, g *group) {
 		g.unserved[n-1].Until = min(g.unserved[n-1].Until, e.At)
 	}
 	g.empty = e.To == wire.Empty
-	if g.vacant = g.empty || g.vacant && e.To != wire.Stable; g.empty {
+	g.vacant = g.empty || g.vacant && e.To != wire.Stable
+	if g.empty {
 		g.trigger(e.At, cmp.Or(g.removed, g.lastTrigger()))
 	}
 	switch {

@@ -68,7 +68,7 @@ func nextWithoutCure(advice *runner.GroupAdvice, lead *answer.Finding) int {
 	}
 	// A trade-off that adds downtime is a worse next step than the cure of another fault.
 	cure := slices.IndexFunc(advice.Options, func(o runner.Option) bool {
-		return o.Effect == answer.Helps && !o.Removal && 3*o.Downtime < 2*now.Downtime
+		return o.Effect == answer.Helps && !o.Removal && savesAThird(&o, now.Downtime)
 	})
 	delaysFailover := advice.Options[tradeOff].ID == answer.RaiseSession && !lead.Advises(answer.RaiseSession)
 	if cure >= 0 || delaysFailover {
@@ -76,6 +76,9 @@ func nextWithoutCure(advice *runner.GroupAdvice, lead *answer.Finding) int {
 	}
 	return tradeOff
 }
+
+// savesAThird reports whether an option gains enough to be shown, even if it acts on another fault than the verdict's.
+func savesAThird(o *runner.Option, downtime time.Duration) bool { return 3*o.Downtime < 2*downtime }
 
 // noteTrigger puts a fix for the autoscaler first if it gains far more than the verdict's own, or as much while that one adds
 // rebalances. Without the scaling that triggers the rebalances, a fault that prolongs them does little harm.
@@ -125,7 +128,7 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		hidden := o.Effect == answer.Harmful && looksHarmless || o.Effect == answer.NoGain && redeliversGain
 		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
 		beatsTry := try >= 0 && beats(&o, &advice.Options[try])
-		onlyHelp := try < 0 && 3*o.Downtime < 2*advised && !slices.ContainsFunc(all, func(o answer.Option) bool { return o.Rival })
+		onlyHelp := try < 0 && savesAThird(&o, advised) && !slices.ContainsFunc(all, func(o answer.Option) bool { return o.Rival })
 		endsLoss := advice.Current.Skipped > 0 && o.Skipped+o.Unread == 0 && (try < 0 || advice.Options[try].Skipped > 0)
 		cheapTradeOff := o.Effect == answer.TradeOff && 4*o.Downtime < 5*advice.Current.Downtime
 		endsEvictions := try < 0 && cheapTradeOff && 2*o.HealthyEvictions < advice.Current.HealthyEvictions
