@@ -22,7 +22,13 @@ func TestAOneStepAssignorChangeIsTheCauseOfItsOutage(t *testing.T) {
 		screen := screenOf(t, "run", "app.toml")
 		wantAll(t, screen, "Cause app-1 got INCONSISTENT_GROUP_PROTOCOL")
 		wantNone(t, screen, "deployment or restart (", ") cooperative-sticky")
-		wantAll(t, flatOutput("analyze", "server.log"), "new consumers rejected")
+		screen = flatOutput("analyze", "server.log")
+		wantAll(t, screen, "new consumers rejected")
+		if client == "java" { // only Java logs why it leaves, which rules a poll timeout out
+			wantNone(t, screen, "slow processing")
+		} else {
+			wantAll(t, screen, "slow processing")
+		}
 		wantAll(t, flatOutput("reproduce", "server.log", "-o", fmt.Sprintf("incident%d.toml", i)), "INCONSISTENT_GROUP_PROTOCOL")
 	}
 }
