@@ -66,12 +66,30 @@ func (s setting) flag() string {
 	return "--set " + scenario.Brief(s.key+"="+strings.Trim(s.value, `"`))
 }
 
+// appliesTo reports whether a setting has an effect in a group of some library.
+func (s setting) appliesTo(library string) bool {
+	profile, _ := consumers.FindProfile(library)
+	return ofBroker(s.key) || ofConsumerProtocol(s.key) || profile.Has(s.key)
+}
+
+// preferConfigurable keeps the libraries that have every setting of --set. If none has, it keeps all.
+func (c *choices) preferConfigurable(libraries []string) []string {
+	kept := slices.DeleteFunc(slices.Clone(libraries), func(library string) bool {
+		return slices.ContainsFunc(c.set, func(s setting) bool { return !s.appliesTo(library) })
+	})
+	if len(kept) == 0 {
+		return libraries
+	}
+	return kept
+}
+
 // unused complains of what was set and no client of the group has.
 func (d *draft) unused() error {
 	var clients []string
+	hint := ""
 	for _, f := range d.fleets {
-		if !slices.Contains(clients, f.client.value) {
-			clients = append(clients, f.client.value)
+		if clients = union(clients, f.client.value); f.client.origin == assumed {
+			hint = "; the library is assumed, so name yours with --client"
 		}
 	}
 	var wrong []error
@@ -79,13 +97,9 @@ func (d *draft) unused() error {
 		wrong = append(wrong, fmt.Errorf("--set count=%d: this scenario takes its members from the logs; omit the count", given))
 	}
 	for _, s := range d.choices.set {
-		if ofBroker(s.key) || ofConsumerProtocol(s.key) || slices.ContainsFunc(clients, func(name string) bool {
-			profile, _ := consumers.FindProfile(name)
-			return profile.Has(s.key)
-		}) {
-			continue
+		if !slices.ContainsFunc(clients, s.appliesTo) {
+			wrong = append(wrong, fmt.Errorf("%s: %s has no such setting%s", s.flag(), strings.Join(clients, " or "), hint))
 		}
-		wrong = append(wrong, fmt.Errorf("%s: %s has no such setting", s.flag(), strings.Join(clients, " or ")))
 	}
 	return errors.Join(wrong...)
 }

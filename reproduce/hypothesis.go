@@ -25,11 +25,15 @@ type hypothesis struct {
 	worseFault  bool // the logs show more than leaves, or leaves with the timing of poll timeouts
 	oneHang     bool // see hasOneHang
 	clientGiven bool // so the hypothesis cannot assume another library
+
+	pollInterval time.Duration // see knownPollInterval
 }
 
 // pick returns the kind of a fault. If the hypothesis's own kind is no candidate, it takes one that no rival covers.
 func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
-	shutdown := (h.oneHang || h.worseFault && f.Successor == "") && f.Kinds[0] == incident.FaultDeployment
+	stay := since(f.Since, f.At)
+	tooEarly := stay > 0 && stay < h.pollInterval-Within // for a poll timeout
+	shutdown := (h.oneHang || tooEarly || h.worseFault && f.Successor == "") && f.Kinds[0] == incident.FaultDeployment
 	if (h.minorLeaves || shutdown) && f.Symptom == incident.SymptomLeft {
 		return f.Kinds[0]
 	}
@@ -139,6 +143,19 @@ func preferShutdowns(faults []incident.Fault) {
 			f.Kinds = union([]incident.FaultKind{incident.FaultDeployment}, f.Kinds...)
 		}
 	}
+}
+
+// knownPollInterval returns the max.poll.interval.ms that the user gave, or the default if leaves recur with its timing.
+// Otherwise it returns 0, and the interval is fitted to the earliest leave.
+func (c *choices) knownPollInterval(faults []incident.Fault) time.Duration {
+	known := fleet{settings: slices.Concat(c.set, c.config)}
+	timed := slices.DeleteFunc(slices.Clone(faults), func(f incident.Fault) bool {
+		return !diagnosis.LeftAtPollTimeout(f) || (since(f.Since, f.At)-kafka.DefaultPollInterval).Abs() >= incident.LateJoin
+	})
+	if given := known.duration(maxPollInterval); given > 0 || len(timed) < 2 {
+		return given
+	}
+	return kafka.DefaultPollInterval
 }
 
 // hasOneHang reports whether the only two leaves without a reason began and ended one long join phase. The second member had

@@ -120,7 +120,7 @@ func (s *search) settle(d *draft) {
 
 // run fits one hypothesis.
 func (s *search) run(c choices) {
-	libraries := s.story.candidates()
+	libraries := c.preferConfigurable(s.story.candidates())
 	s.fit(c, libraries)
 	// A library can win by its count of rebalances although its waits differ from the log. Later steps mend only the count.
 	if was := s.best; was != nil && was.score.waits > 0 && len(libraries) > 1 && !s.story.sketch {

@@ -112,10 +112,10 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	var searches []*search
 	budget := cmp.Or(o.Budget, DefaultBudget)
 	meter.From(ctx).BeginAtMost("reproducing", budget)
-	oneHang := hasOneHang(g, faults)
+	oneHang, pollInterval := hasOneHang(g, faults), c.knownPollInterval(faults)
 	for i := range all {
 		left := len(all) - i
-		all[i].oneHang = oneHang
+		all[i].oneHang, all[i].pollInterval = oneHang, pollInterval
 		c.hypothesis = all[i]
 		c.clientGiven = c.client != "" || c.configured.key != ""
 		s := &search{ctx: ctx, story: x.story(faults, &c), budget: (budget + left - 1) / left, tried: map[string]bool{}}

@@ -101,7 +101,8 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.Static) && !advised && f.Effect == reproduce.Helps && hasRoom { // an advised fix has a note about that
 			row.Title = f.Title + ", if IDs stay"
 		}
-		if f.ID == string(answer.RaisePoll) && f.Guess == "" && len(r.Current) > 1 && library(r) == "" { // libraries differ in its key
+		keyUnknown := library(r) == "" && setting(r, "max.poll.interval.ms", "given") == "" // libraries differ in it
+		if f.ID == string(answer.RaisePoll) && f.Guess == "" && len(r.Current) > 1 && keyUnknown {
 			row.Title = strings.Replace(f.Title, "max.poll.interval.ms=", "rebalance timeout ", 1)
 		}
 		if f.ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.SlowShutdown {
