@@ -293,14 +293,15 @@ func (d *diagnoser) cause(kinds ...incident.CauseKind) *incident.Cause {
 
 // mainCause returns the cause behind the most rebalances, or nil. A start or a shutdown comes last.
 func (d *diagnoser) mainCause() *incident.Cause {
+	// Each join can need a second round, for which most libraries give no reason.
+	timedOut := count(d.Faults, func(f *incident.Fault) bool { return LeftAtPollTimeout(*f) })
+	secondRounds := 2*(d.lostMembers()+timedOut) + len(d.leaves)
+	if added := d.cause(incident.NewMembers); added != nil {
+		secondRounds += added.Rebalances
+	}
 	var main *incident.Cause
 	for i := range d.Causes {
 		c := &d.Causes[i]
-		// Each join can need a second round, for which most libraries give no reason.
-		secondRounds := 2*d.lostMembers() + len(d.leaves)
-		if added := d.cause(incident.NewMembers); added != nil {
-			secondRounds += added.Rebalances
-		}
 		if c.Kind == incident.MetadataChanges && c.Possible && c.Rebalances <= secondRounds && len(d.Causes) > 1 {
 			continue
 		}
