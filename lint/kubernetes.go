@@ -123,7 +123,8 @@ func (v *view) outlastsGrace() {
 		}
 		fix, length := cure{raise + ", or " + s.advise(shorten), set}, lasts(what, work)
 		if remedy.FollowsLag(f) && shorten == answer.ShortenCallback {
-			fix = cure{instead: s.advise(shorten) + ". A longer grace period can add lag, and so make the autoscaler scale more often"}
+			fix = cure{instead: s.advise(shorten) + ". Until then, test a longer terminationGracePeriodSeconds with simulate run: " +
+				"it avoids the kill, but any lag that it adds starts more pods"}
 		} else if shorten == answer.ShortenCallback {
 			fix.instead = s.advise(shorten) + ". Until then, " + raise + "; that avoids the kill, but not the wait"
 		}

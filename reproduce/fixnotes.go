@@ -95,7 +95,8 @@ func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	if r.Effect == answer.NoMargin {
 		notes = append(notes, r.Notes...)
 	}
-	notes.add(r.ID == answer.LeaveOnClose, "This cannot help after an OOM kill, so check the exit code first.")
+	mayBeKilled := r.ID == answer.Dynamic && s.draft.choices.kind == incident.FaultRestart && !s.Scenario.UsesConsumerProtocol()
+	notes.add(r.ID == answer.LeaveOnClose || mayBeKilled, "This cannot help after an OOM kill, so check the exit code first.")
 	notes.add(r.ID == answer.LeaveOnClose && s.draft.fleets[0].streams(), answer.NeedsVolume+": without one, this change can add downtime.")
 	mayBeStreams := s.draft.fleets[0].client.origin == assumed && !s.Scenario.UsesConsumerProtocol()
 	notes.add(r.ID == answer.Dynamic && mayBeStreams, "Kafka Streams must also leave the group on close, if the application uses it.")

@@ -28,7 +28,9 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
 	meter "simulate/internal/progress"
+	"simulate/internal/remedy"
 	"simulate/sim/consumers"
+	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
 
@@ -347,7 +349,25 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 			Key: "down", Value: assumedRestart.String(), Origin: string(assumed), Why: "the log does not show when a static member stopped",
 		})
 	}
+	if stall := t.draft.openStall(); stall > 0 {
+		r.Settings = append(r.Settings, Inferred{
+			Key: "for", Value: remedy.Span(stall.Round(time.Second)), Origin: string(assumed), Why: "the log ends before the member polls again",
+		})
+	}
 	return r
+}
+
+// openStall returns how long the worst fault lasts in a draft, if it is one poll timeout whose member does not return.
+func (d *draft) openStall() time.Duration {
+	worst := d.story.ranked
+	if d.story.sketch || len(worst) == 0 || len(worst[0]) > 1 || worst[0][0].Symptom != incident.SymptomPollTimeout {
+		return 0
+	}
+	i := slices.IndexFunc(d.acts, func(a act) bool { return a.do == scenario.Stall && a.guessed })
+	if i < 0 || worst[0][0].Successor != "" {
+		return 0
+	}
+	return d.acts[i].lasts
 }
 
 func (s *search) ended() SearchEnd {

@@ -133,7 +133,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	if s.planned && r.Production.Applies(answer.LowerSession) && s.exposure(now).Pause == 0 {
 		r.Warnings = append(r.Warnings, "Keep the longer session timeout if your pauses can exceed "+
-			metrics.Brief(r.Production.Chosen.Pause)+". The scenario has none.")
+			metrics.Brief(r.Production.Chosen.Pause)+". The scenario has no pause that it could outlast.")
 	}
 	if s.planned && r.Production.Applies(answer.FewerRecords) {
 		if batch := remedy.FullBatch(then, s.slowestFleet(then)); batch > then.StuckAfter {

@@ -132,6 +132,9 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 	case fault == incident.FaultRestart && needsClose(r, f) && mayBeCrashLoop(r):
 		return "not if killed"
 	case (f.ID == string(answer.LeaveOnClose) || f.ID == string(answer.Dynamic)) && assumesStateless(r):
+		if fault == incident.FaultRestart {
+			return "if not killed, and if tasks have no state"
+		}
 		return "if tasks have no state"
 	case f.ID == string(answer.Dynamic) && fault == incident.FaultDeployment && library(r) == "" && r.Protocol == reproduce.Classic:
 		return "Streams must also leave on close"

@@ -48,7 +48,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
 	a.LacksLines, a.Departs = hasDetail(r, faultdetail.Filtered), departs(r, &a)
 	a.LesserColumns, a.OffersGoal = a.Repair != "" && len(r.Current) > 1, r.Goal != nil && a.Untested == ""
-	a.OtherMayBeWorse = a.LesserColumns && dominatesDowntime(r.Current)
+	a.OtherMayBeWorse = a.LesserColumns && a.Untested == "" && dominatesDowntime(r.Current)
 	a.NamesHypotheses = (a.Untested == "" || a.Candidates != nil) && !a.OnlyBlocker
 	if len(r.Current) > 1 && len(r.Fixes) > 0 && a.Try < 0 && a.Candidates != nil && !a.BesideCause {
 		a.Assume = string(firstToExamine(r))

@@ -72,7 +72,7 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	text := answer.Clause(clientOf(r), id)
 	if id == answer.RemoveStall && mayBeCallback(r) {
 		text = "find what blocks the poll loop or a revoke callback, and put a timeout on it"
-	} else if id == answer.ShortenBatches && hasDetail(r, faultdetail.Hung) {
+	} else if id == answer.ShortenBatches && (hasDetail(r, faultdetail.Hung) || setting(r, "for", "assumed") != "") {
 		text = answer.Clause(clientOf(r), answer.RemoveStall)
 	} else if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
 		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"

@@ -98,9 +98,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		default:
 			first = append(first, answer.ShortenBatches)
 		}
-		mayBeHung := f.Symptom == incident.SymptomPollTimeout && f.Successor == "" && !d.ClientView &&
-			!slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.PollTimeouts > 1 })
-		if mayBeHung && !f.Callback {
+		if d.mayBeHung(f) && !f.Callback {
 			first = slices.Insert(first, 0, answer.RemoveStall)
 		}
 	case incident.FaultDeployment:

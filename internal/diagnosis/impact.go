@@ -10,6 +10,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
+	"simulate/sim/trace"
 )
 
 // measure estimates the impact of an episode's incidents. A rebalance counts for the incident with the nearest fault.
@@ -28,6 +29,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		nearest, gap := nearestFault(anchors, r.At)
 		if waited := headline.Verdict == finding.Stuck || headline.Verdict == finding.Slow; countsAll || waited && headline.At == r.At {
 			nearest, gap = 0, 0 // the headline is about this rebalance
+		}
+		if writes := slices.IndexFunc(all, isBrokerError); writes >= 0 && r.Reason == trace.AppendFailed {
+			nearest, gap = writes, 0
 		}
 		if gap > r.For()+aftermath && !slices.ContainsFunc(all[nearest].Findings, isFrequent) {
 			continue
@@ -111,7 +115,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 				!slices.ContainsFunc(in.Members, func(m finding.Member) bool { return m.Client == f.Client }) {
 				in.Members = append(in.Members, finding.Member{Client: f.Client, At: f.At})
 			}
-			countEviction(in, f, d.lostMembers() > 0 || Awaited(f))
+			d.countEviction(in, f)
 			timeoutLogged := f.Symptom == incident.SymptomNotRejoined && f.UsesConsumerProtocol() && !d.ClientView
 			needsTimeout := removal(f) && !timeoutLogged || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
 			if lacksSession(f) && f.For == 0 {
@@ -130,7 +134,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 	}
 	if first := &all[0]; len(all) == 1 && first.Findings[0].Verdict == finding.PollTimeout {
-		first.HealthyEvictions = max(first.HealthyEvictions, d.pollTimeouts.count) // without logged joins, they are one fault
+		returned := d.pollTimeouts.count - count(faults[0], d.mayBeHung) // without logged joins, they are one fault
+		first.HealthyEvictions = max(first.HealthyEvictions, returned)
 		first.MaybeHealthy = max(first.MaybeHealthy, count(d.Faults, mayBePollTimeout))
 	} else if len(faults[0]) == 0 && len(all) == 1 {
 		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts.count, d.evictions.count
@@ -209,6 +214,8 @@ const aftermath = 30 * time.Second
 
 func isFrequent(f finding.Finding) bool { return f.Verdict == finding.Frequent }
 
+func isBrokerError(in finding.Incident) bool { return in.Findings[0].Verdict == finding.BrokerError }
+
 // nearestFault returns the incident with the fault nearest to a time, and the distance. A first incident without a
 // fault takes all that is near no other.
 func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duration) {
@@ -234,12 +241,12 @@ func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duratio
 	return nearest, least
 }
 
-// countEviction counts a fault that removed a member. A client whose own timer fires may not have been removed, so logged
-// says whether the logs show any removal.
-func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
+// countEviction counts a fault that removed a member.
+func (d *diagnoser) countEviction(in *finding.Incident, f *incident.Fault) {
+	logged := d.lostMembers() > 0 || Awaited(f) // a client whose own timer fires may not have been removed
 	stopped := func(k incident.FaultKind) bool { return exited(k) || k == incident.FaultDeployment }
 	switch {
-	case mayBePollTimeout(f), f.Detail == faultdetail.Filtered:
+	case mayBePollTimeout(f), f.Detail == faultdetail.Filtered, d.mayBeHung(f):
 		in.MaybeHealthy++
 	case f.Symptom < incident.SymptomPollTimeout || f.Symptom > incident.SymptomRemoved:
 	case !slices.ContainsFunc(f.Kinds, stopped) && !slices.Contains(f.Also, incident.FaultRestart) && logged:
@@ -247,6 +254,12 @@ func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
 	case slices.ContainsFunc(f.Kinds, func(k incident.FaultKind) bool { return !stopped(k) }):
 		in.MaybeHealthy++
 	}
+}
+
+// mayBeHung reports whether the logs show a poll timeout, and no sign that the member ever polled again.
+func (d *diagnoser) mayBeHung(f *incident.Fault) bool {
+	return f.Symptom == incident.SymptomPollTimeout && f.Successor == "" && !d.ClientView &&
+		!slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.PollTimeouts > 1 })
 }
 
 // mayBePollTimeout reports whether a member left without a reason, so that it may have been stalled for minutes before.

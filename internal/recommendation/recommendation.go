@@ -288,6 +288,8 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 		return a.Problem + ". The change below does not end that"
 	case a.Cause != nil && a.Cause.Blame.Fault == answer.DuplicateID && a.Applies(answer.Dynamic): // no ID is left to share
 		return "make the IDs unique. As an alternative, apply the change below"
+	case a.LeavesStaleMembers() && a.Cause.Advises(answer.StableInstance) && a.Applies(answer.Dynamic) && awaitsCause(a):
+		return "keep the instance IDs stable, or apply the change below; another fault still evicts healthy consumers"
 	case needsOtherSetting(a), leavesCause(t, a), a.LeavesErrors(), a.Hangs, a.ByChance, a.Unblamed, a.ProbeKills,
 		a.WaitsOutStall(), awaitsCause(a):
 		return "the change below does not remove it"

@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -211,7 +212,7 @@ func (p *page) cause() {
 		if len(texts) > 0 && len(c.Faults) > 0 {
 			text = textfmt.Capital(titles(&c)) + ": " + text
 		}
-		if c.Count > 1 {
+		if c.Count > 1 && !strings.HasPrefix(c.Evidence, strconv.Itoa(c.Count)+" ") {
 			text += fmt.Sprintf(" In all, the logs have %d such events.", c.Count)
 		}
 		texts = append(texts, text)
@@ -303,6 +304,8 @@ func (p *page) assumed() {
 			assumed = append(assumed, "a group of "+s.Value+" (count)")
 		case s.Key == "down" && len(p.r.Current) > 0:
 			assumed = append(assumed, "restarts of "+s.Value+` (the scenario key "down")`)
+		case s.Key == "for" && len(p.r.Current) > 0:
+			assumed = append(assumed, "a stall that ends after "+s.Value)
 		case s.Key == "restore-time" && p.a.Stateless: // it is named below
 		case s.Fleet == "" || !decides && p.extras < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
 		case s.Origin == "assumed":
@@ -386,7 +389,7 @@ func (p *page) match() {
 		}
 	case len(r.Fixes) > 0 && r.Blocker != nil && !r.Blocker.Simulated:
 		text += " The run lacks the first cause, so treat the fixes as estimates."
-	case len(r.Fixes) > 0:
+	case len(r.Fixes) > 0 && p.a.Untested == "":
 		text += " The run differs from the log, so treat the fixes as estimates."
 	}
 	if p.a.Departs != "" {
