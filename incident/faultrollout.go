@@ -113,13 +113,13 @@ func (c *classifier) noteRollouts(members int) {
 		}
 	}
 	for _, restarts := range inSeries(c.faults, c.mayBeStaticRestart) {
-		if !areMost(countClients(restarts)) || !isRollout(restarts, rolloutStep, 0) {
+		// A member that returns within its session takes its old place, so only the others join as new members.
+		expiries := slices.DeleteFunc(slices.Clone(restarts), func(f *Fault) bool { return f.Symptom != SymptomExpired })
+		faultBesideRollout := len(expiries) < len(restarts) && (len(expiries) < 2 || repeatsClient(restarts) || mostLeftAtOnce(expiries))
+		if !areMost(countClients(restarts)) || faultBesideRollout || !c.replacedInTurn(expiries, rolloutStep, 0) {
 			continue
 		}
-		for _, f := range restarts {
-			if f.Symptom != SymptomExpired {
-				continue
-			}
+		for _, f := range expiries {
 			f.Evidence = "Static members expired and returned one after another, as in a rolling deployment."
 			f.conclude("They send no LeaveGroup, so a restart that outlasts the session timeout evicts them.", FaultDeployment, FaultRestart)
 			if f.Also = nil; !c.reasoned { // a join reason would show that the process survived

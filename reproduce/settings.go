@@ -178,7 +178,8 @@ func (s *story) longestJoin() (time.Duration, string) {
 			continue
 		}
 		began := s.before(i, logs.Preparing)
-		if began < 0 {
+		endedIt := func(l *life) bool { return l.end == expired && (s.at(l.until)-s.at(i)).Abs() < incident.BrokerLag }
+		if began < 0 || slices.ContainsFunc(s.lives, endedIt) { // an expiry ends the wait before any timeout
 			continue
 		}
 		// When the member fell silent is an estimate. No join phase outlasts the timeout, so a shorter one had that member.
