@@ -102,10 +102,9 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 	}
 	cured = s.tried(s.simplified(ctx, s.cure(ctx, s.withSmallerBatches(s.withTolerantProbe()), a), noParam))
 	best = cured
-	if c := s.cause; c != nil && (c.Blame.Fault == answer.LivenessProbe && c.Blame.Downtime == 0 || c.Blame.Fault == answer.OffsetsWrites) {
-		return cured, best // no client setting changes a probe that kills pods while they boot, or repairs the brokers
-	}
-	if s.waitsForMetadata() {
+	// No client setting changes a probe that kills pods while they boot, or repairs the brokers.
+	killsAtBoot := s.blames(answer.LivenessProbe) && s.cause.Blame.Downtime == 0
+	if a.OnlyCures = killsAtBoot || s.blames(answer.OffsetsWrites) || s.waitsForMetadata(); a.OnlyCures {
 		return cured, best
 	}
 	exhausted := map[int]bool{}

@@ -57,7 +57,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"a small gain under every fault does not hide a cure for the likeliest",
 			"static = true\nboot = \"10s\"\npod = { kind = \"statefulset\", scheduling = \"50s\" }",
 			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`,
-			"reproduce", `B\) dynamic membership.*rebalances\. Check The logs cannot decide.*history\. If so, restart static [^,]*, or B \(Streams must also leave on close\)\.`,
+			"reproduce", `B\) dynamic membership.*rebalances\. Check The logs cannot decide.*history\. If so, restart static [^,]*, or B \(if stateless; Streams must also leave on close\)\.`,
 		},
 		{
 			"a longer poll interval is only for slow work", "config.max.poll.interval.ms = 60000", hang,

@@ -54,3 +54,16 @@ config.partition.assignment.strategy = "cooperative-sticky"`,
 	wantAll(t, report, "left without giving a reason while a rebalance was waiting")
 	wantNone(t, report, `cooperative rebalance)."`) // a finding; the list of all causes keeps the candidate
 }
+
+func TestTheLeavesOfAnAutoscalerAreNoFurtherIncidents(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"45m\"\ntopic = [{ name = \"t\", partitions = 30, rate = \"300/s\" }]",
+		fleetOf("librdkafka", 4, "2s", false)+`
+per-record = "15ms"
+on-assign = "6s"
+pod = { kind = "deployment" }
+autoscaler = { min = 2, max = 20, lag = 500, stabilization = "60s" }`, "")
+	screen := flatOutput("analyze", "server.log")
+	wantAll(t, screen, "as under an autoscaler", "Scale less often")
+	wantNone(t, screen, "Other incidents")
+}

@@ -99,3 +99,61 @@ autoscaler = { min = 4, max = 12, stabilization = "30s", demand = [
 	wantAll(t, screen, "NOT FULLY REPRODUCED", "To compare fixes")
 	wantNone(t, screen, "another fault may be worse", "treat the fixes as estimates")
 }
+
+func TestTheSlowRestartsOfOneRolloutHaveOneCause(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	rollout := eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`)
+	saveLog(t, underLoad(25), fleetOf("java", 6, "5s", true)+`
+pod = { kind = "statefulset", scheduling = { values = ["45s", "2m"] } }`, rollout)
+	screen := flatOutput("analyze", "server.log") + flatOutput("reproduce", "server.log", "-o", "r.toml")
+	wantAll(t, screen, "as in a rolling deployment", "or raise that timeout", "(if stateless;")
+	wantNone(t, screen, "its cause may differ")
+
+	// One thread's expiry ends a join phase, which says nothing about the poll interval.
+	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 16, rate = \"800/s\" }]", `client = "streams"
+count = 4
+static = true
+boot = "spring-boot-half-cpu"
+per-record = "2ms"
+pod = { kind = "statefulset", scheduling = { min = "35s", max = "50s" } }
+config = { num.stream.threads = 2, restore-time = "2m" }`, rollout)
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "as in a rolling deployment", "max.poll.interval.ms=5m")
+}
+
+func TestTuneDoesNotRuleOutTimeoutsThatItDidNotSearch(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	fleet, growth := fleetOf("java", 4, "2s", true)+"\nconfig.session.timeout.ms = 300000",
+		eventAt("17m", "partitions", `topic = "t"`, "count = 18")
+	saveApp(t, underLoad(30), fleet, eventAt("4m", "restart", `who = "app-4"`, "graceful = false", `down = "7m"`)+growth)
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Cause Topic change", "tune again without it")
+
+	saveApp(t, underLoad(30), fleet, growth)
+	wantNone(t, flatOutput("tune", "app.toml", "-q"), "the other fault")
+}
+
+// If a restart takes about as long as the session, some static members expire and the others take their old place.
+func TestARolloutIsFoundAlthoughSomeMembersReturnInTime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fleet = `
+config.session.timeout.ms = 45000
+pod = { kind = "statefulset", scheduling = { values = ["10s", "70s"] } }`
+	mixed := 0
+	for seed := range testenv.Scale(4, 24) {
+		client := []string{"java", "spring", "librdkafka", "franz-go"}[seed%4]
+		saveLog(t, fmt.Sprintf("seed = %d\n%s", seed+1, underLoad(25)), fleetOf(client, 6, "5s", true)+fleet,
+			eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`))
+		log, err := os.ReadFile("server.log")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if expired := strings.Count(string(log), "has failed"); expired >= 2 && expired < 6 {
+			mixed++
+			wantAll(t, flatOutput("analyze", "server.log"), "as in a rolling deployment")
+		}
+	}
+	if mixed == 0 {
+		t.Error("no log has both kinds of return")
+	}
+}

@@ -50,6 +50,9 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 					c.Repair = "limit blocking calls and callbacks"
 				}
 			}
+			if h.Fault == incident.FaultDeployment && outlastsSessions(r) && longerSessionAlsoHelps(r, n, c.Best) {
+				c.Repair += " or raise that timeout"
+			}
 			if c.Best >= 0 && c.Caveat == "" {
 				crashes := h.Fault == incident.FaultCrash || h.Fault == incident.FaultRestart && firstDetail(r) == faultdetail.Loop
 				mayBeKilled := crashes || r.Fixes[c.Best].ID == string(answer.CloseOnExit)
@@ -61,6 +64,12 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		all = append(all, c)
 	}
 	return all
+}
+
+// longerSessionAlsoHelps reports whether that fix helps under a hypothesis whose best fix is another. The table may omit it.
+func longerSessionAlsoHelps(r *reproduce.Reproduction, hypothesis, best int) bool {
+	i := slices.IndexFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(answer.RaiseSession) })
+	return i >= 0 && i != best && r.Fixes[i].Outcomes[hypothesis].Effect == reproduce.Helps
 }
 
 // firstToExamine returns the likeliest of several tested faults. The written scenario can have another, whose run was closer.
@@ -137,7 +146,7 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 		}
 		return "if tasks have no state"
 	case f.ID == string(answer.Dynamic) && fault == incident.FaultDeployment && library(r) == "" && r.Protocol == reproduce.Classic:
-		return "Streams must also leave on close"
+		return "if stateless; Streams must also leave on close"
 	}
 	return ""
 }

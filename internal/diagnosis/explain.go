@@ -68,7 +68,8 @@ func (d *diagnoser) expiredSinceMigration(f *incident.Fault) bool {
 // evictions is a separate one. It returns "" if there is none. same holds the faults that are reported as one.
 func UnlikeReturn(same []incident.Fault, f *incident.Fault) string {
 	returned := func(o *incident.Fault) bool { return o.At != logs.NoTime && o.Until != logs.NoTime && o.Until > o.At }
-	if f.Symptom != incident.SymptomExpired || len(f.Kinds) < 2 || f.Detail != incident.NoDetail || !returned(f) {
+	undecided := len(f.Kinds) > 1 && f.Kinds[0] != incident.FaultDeployment // the restarts of a rollout differ in length anyway
+	if f.Symptom != incident.SymptomExpired || !undecided || f.Detail != incident.NoDetail || !returned(f) {
 		return ""
 	}
 	other := first(same, func(o *incident.Fault) bool {

@@ -227,7 +227,8 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 	var named []*incident.Fault
 	slowListed := false
 	for _, r := range reported {
-		slowListed = slowListed || r.Verdict == finding.PollTimeout || r.Name == incident.FaultSlow.String() ||
+		scalesDown := r.Swings && r.Verdict == finding.Frequent // that explains the leaves, and has its own candidate for slow work
+		slowListed = slowListed || scalesDown || r.Verdict == finding.PollTimeout || r.Name == incident.FaultSlow.String() ||
 			slices.ContainsFunc(r.Candidates, func(c finding.Candidate) bool { return c.Cause == incident.FaultSlow.Title() })
 		if r.Rank > 0 && r.Verdict != finding.Frequent {
 			named = append(named, &d.faults[r.Rank-1][0])

@@ -153,6 +153,9 @@ func aboutTimeouts(a *safety.Assessment) string {
 	if a.Better != nil && a.Better.ID == answer.LowerPoll {
 		return measureBatches
 	}
+	if a.OnlyCures && a.Cause.Besides != "" {
+		return "tune again without it to size the timeouts for the other fault"
+	}
 	return "no safe change of the timeouts helps enough"
 }
 

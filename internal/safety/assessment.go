@@ -66,6 +66,7 @@ type Assessment struct {
 	GivesUpID  bool // the client drops its member ID in the scenario's network fault or failover, whatever its session timeout
 
 	ShorterIsUseless bool // even a short session timeout saves no downtime in the scenario
+	OnlyCures        bool // the cause distorts the downtime, so the search did not try to lower that
 }
 
 // IsDaily reports whether the search had no goal of the user's, and minimised the downtime of a day. a may be nil.
