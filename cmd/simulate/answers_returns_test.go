@@ -105,8 +105,8 @@ func TestTheSlowRestartsOfOneRolloutHaveOneCause(t *testing.T) {
 	t.Chdir(t.TempDir())
 	rollout := eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`)
 	saveLog(t, underLoad(25), fleetOf("java", 6, "5s", true)+`
-pod = { kind = "statefulset", scheduling = { values = ["45s", "2m"] } }`, rollout)
-	screen := flatOutput("analyze", "server.log") + flatOutput("reproduce", "server.log", "-o", "r.toml")
+pod = { kind = "statefulset", scheduling = { values = ["42s", "2m", "2m30s"] } }`, rollout)
+	screen := flatOutput("analyze", "server.log", "--verbose") + flatOutput("reproduce", "server.log", "-o", "r.toml")
 	wantAll(t, screen, "as in a rolling deployment", "or raise that timeout", "(if stateless;")
 	wantNone(t, screen, "its cause may differ")
 
