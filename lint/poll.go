@@ -426,7 +426,12 @@ func (v *view) silentHandler(s setup, path, what string, d random.Distribution, 
 	}
 	enough := v.sessionFor(s.plan, need+c.FetchMaxWait)
 	fix := v.longerSession(s.plan, s.advise(answer.ShortenBatches)+"; or raise the session timeout", s.to+sessionTimeout, enough)
-	if c.RebalanceTimeout > 0 && need+c.HeartbeatInterval >= c.RebalanceTimeout { // any rebalance would still evict the member
+	batches := 1
+	if what == aFullBatch && c.EachBatch { // a member finishes the fetched batch of each partition before it rejoins
+		members := max(1, s.fleet.Count)
+		batches = max(1, (v.partitionsOf(v.groupOf(s.fleet))+members-1)/members)
+	}
+	if c.RebalanceTimeout > 0 && need+c.HeartbeatInterval >= c.RebalanceTimeout/time.Duration(batches) { // a rebalance would still evict it
 		fix = cure{instead: s.advise(answer.ShortenBatches) + "; or raise both the session timeout and " + rebalanceTimeout}
 	}
 	if fewer := s.advise(answer.FewerRecords); what == aFullBatch && fewer != "" && v.smallerBatchFits(s, c.SessionTimeout-c.HeartbeatInterval) {

@@ -127,10 +127,10 @@ func TestTuneDoesNotRuleOutTimeoutsThatItDidNotSearch(t *testing.T) {
 	fleet, growth := fleetOf("java", 4, "2s", true)+"\nconfig.session.timeout.ms = 300000",
 		eventAt("17m", "partitions", `topic = "t"`, "count = 18")
 	saveApp(t, underLoad(30), fleet, eventAt("4m", "restart", `who = "app-4"`, "graceful = false", `down = "7m"`)+growth)
-	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Cause Topic change", "tune again without it")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Cause Topic change", "the search skipped the second fault")
 
 	saveApp(t, underLoad(30), fleet, growth)
-	wantNone(t, flatOutput("tune", "app.toml", "-q"), "the other fault")
+	wantNone(t, flatOutput("tune", "app.toml", "-q"), "the search skipped")
 }
 
 // If a restart takes about as long as the session, some static members expire and the others take their old place.

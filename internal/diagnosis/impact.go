@@ -24,6 +24,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	if headline.Verdict == finding.CoordinatorLost && len(faults[0]) == 0 && d.unharmedByMoves() {
 		anchors[0] = d.loads()
 	}
+	beforeFailedWrites := func(nearest int, at logs.Instant) bool {
+		return nearest == 0 && len(anchors[0]) == 0 && headline.Verdict == finding.BrokerError && all[0].Starts[0].Sub(at) > aftermath
+	}
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
 		nearest, gap := nearestFault(anchors, r.At)
@@ -33,7 +36,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		if writes := slices.IndexFunc(all, isBrokerError); writes >= 0 && r.Reason == trace.AppendFailed {
 			nearest, gap = writes, 0
 		}
-		if gap > r.For()+aftermath && !slices.ContainsFunc(all[nearest].Findings, isFrequent) {
+		unrelated := gap > r.For()+aftermath || r.Until != logs.NoTime && beforeFailedWrites(nearest, r.Until)
+		if unrelated && !slices.ContainsFunc(all[nearest].Findings, isFrequent) {
 			continue
 		}
 		all[nearest].Rebalances++
@@ -57,9 +61,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	}
 	for i := range d.Epochs {
 		nearest, gap := nearestFault(anchors, d.Epochs[i].At)
-		beforeFailedWrites := nearest == 0 && len(anchors[0]) == 0 && headline.Verdict == finding.BrokerError &&
-			all[0].Starts[0].Sub(d.Epochs[i].At) > aftermath
-		if gap <= aftermath && !beforeFailedWrites {
+		if gap <= aftermath && !beforeFailedWrites(nearest, d.Epochs[i].At) {
 			all[nearest].Rebalances++
 		}
 	}

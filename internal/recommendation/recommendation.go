@@ -154,7 +154,7 @@ func aboutTimeouts(a *safety.Assessment) string {
 		return measureBatches
 	}
 	if a.OnlyCures && a.Cause.Besides != "" {
-		return "tune again without it to size the timeouts for the other fault"
+		return "the search skipped the second fault below; tune again without the cause"
 	}
 	return "no safe change of the timeouts helps enough"
 }

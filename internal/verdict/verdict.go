@@ -174,8 +174,13 @@ func (g *group) answer(alerted bool) answer.Group {
 		harms[fault] = g.harmOf(fault)
 		allOrdinary = allOrdinary && (harms[fault] == nil || g.isOrdinary(fault))
 	}
+	retrying := g.retrying()
 	for _, fault := range g.knownFirst() {
 		f := harms[fault]
+		if f == nil && retrying != nil && fault.Kind == answer.ListenerError { // its back-offs have a weight to rank it by
+			f, retrying = retrying, nil
+			f.Blame.Futile = fault.Blame().Futile
+		}
 		if f != nil && !alerted && g.isOrdinary(fault) && (allOrdinary || g.isGuess(fault)) {
 			if !g.isGuess(fault) {
 				f.Cause = append(f.Cause, "The event has a daily rate, so it is part of normal operation.")
@@ -194,7 +199,7 @@ func (g *group) answer(alerted bool) answer.Group {
 		}
 	}
 	byHarm = append(byHarm, found(probe)...)
-	others := found(overloaded, g.retrying(), g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
+	others := found(overloaded, retrying, g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
 	stable.Sort(others, func(a, b answer.Finding) int { return cmp.Compare(b.Level, a.Level) })
 	if len(others) > 0 && others[0].Level > worst {
 		findings = slices.Concat(findings, others, byHarm)

@@ -315,7 +315,8 @@ func (a *Analysis) repeats(in *finding.Incident) string {
 
 // otherIncidents lists the incidents after the first that are not routine.
 func (a *Analysis) otherIncidents(incidents []finding.Incident) textfmt.Table {
-	table := textfmt.Table{Head: []string{"", "Other incidents", "When", "Downtime", "Healthy evictions"}, Align: "lllrr"}
+	head := []string{"", "Other incidents", "When", "Est. downtime,\npartition-min", "Healthy\nevictions"}
+	table := textfmt.Table{Head: head, Align: "lllrr"}
 	for i := 1; i < len(incidents); i++ {
 		in := &incidents[i]
 		if in.Routine {

@@ -1,0 +1,39 @@
+package main
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestAFailingListenerRanksByItsBackOffs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, c := range []struct{ failing, pauses, lead string }{
+		{"3m", "times = 2", "LISTENER FAILING"},
+		{"40s", "times = 4", "DOWNTIME"},
+	} {
+		saveApp(t, underLoad(30), fleetOf("spring", 4, "0s", false)+"\nconfig.back-off = \"10s\"",
+			eventAt("2m", "pause", `who = "app-2"`, `for = "38s"`, `every = "5m"`, c.pauses)+
+				eventAt("24m", "fail-records", `who = "app-4"`, fmt.Sprintf("for = %q", c.failing)))
+		wantAll(t, flatOutput("run", "app.toml", "--no-verify"), c.lead+": ", "dead-letter topic", "Shorten the pauses")
+	}
+}
+
+// With eachBatch, a member handles one batch for each of its partitions before it rejoins.
+func TestLintRaisesTheRebalanceTimeoutForAllBatchesOfAMember(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for partitions, advice := range map[int]string{3: "session.timeout.ms=1m30s", 6: "raise both the session timeout and"} {
+		saveApp(t, fmt.Sprintf("duration = \"20m\"\ntopic = [{ name = \"t\", partitions = %d, rate = \"20/s\", backlog = 60000 }]", partitions),
+			fleetOf("kafkajs", 3, "0s", false)+`
+per-record = "45ms"
+config = { eachBatch = true, auto.offset.reset = "earliest" }`, "")
+		wantAll(t, flatOutput("lint", "app.toml"), advice)
+	}
+}
+
+func TestFailedWritesAreNotChargedWithTheStartup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(30), fleetOf("java", 4, "0s", false),
+		eventAt("5m", "restart", `who = "app-3"`, "graceful = false", `down = "7m"`)+
+			eventAt("22m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "90s"`))
+	wantAll(t, flatOutput("analyze", "server.log"), "BROKER ERROR", "no rebalance in this incident", "partition-min")
+}
