@@ -29,6 +29,12 @@ func TestAPollTimeoutIsCountedOnce(t *testing.T) {
 	saveLog(t, underLoad(20), "count = 4",
 		eventAt("2m", "stall", `who = "app-1"`, `for = "6m"`)+eventAt("4m", "stall", `who = "app-2"`, `for = "1h"`))
 	wantAll(t, flatOutput("analyze", "server.log"), "1-2 healthy evictions")
+
+	// The log ends in a loop, whose members have returned each time before.
+	saveLog(t, "duration = \"25m\"\ntopic = [{ name = \"t\", partitions = 4, backlog = 100000 }]",
+		"count = 2\nper-record = \"800ms\"\nconfig.auto.offset.reset = \"earliest\"", "")
+	screen := flatOutput("analyze", "server.log")
+	wantAll(t, screen, "POLL TIMEOUT", "; 6 healthy evictions")
 }
 
 // A pod that an autoscaler adds during the failed writes expires, so another incident has a fault at that time.

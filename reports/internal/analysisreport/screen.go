@@ -315,8 +315,10 @@ func (a *Analysis) repeats(in *finding.Incident) string {
 
 // otherIncidents lists the incidents after the first that are not routine.
 func (a *Analysis) otherIncidents(incidents []finding.Incident) textfmt.Table {
-	head := []string{"", "Other incidents", "When", "Est. downtime,\npartition-min", "Healthy\nevictions"}
-	table := textfmt.Table{Head: head, Align: "lllrr"}
+	table := textfmt.Table{Head: []string{"", "Other incidents", "When", "Downtime", "Healthy evictions"}, Align: "lllrr"}
+	if incidents[0].Downtime == 0 { // otherwise the impact above gives the unit, and says what the figures assume
+		table.Head[3], table.Head[4] = "Est. downtime,\npartition-min", "Healthy\nevictions"
+	}
 	for i := 1; i < len(incidents); i++ {
 		in := &incidents[i]
 		if in.Routine {
