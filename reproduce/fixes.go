@@ -218,9 +218,9 @@ func (s subject) qualify(fix *Fix, current, fixed Outcome, forWorstOfSeveral boo
 	if fixed.Effect == Harmful && id == answer.RaiseSession && forWorstOfSeveral && spares {
 		return TradeOff
 	}
-	// For another fault's evictions, it is no fair price that the first cause lasts twice as long.
-	prolongsExits := fix.minor && !slices.ContainsFunc(s.draft.story.ranked[0][0].Kinds, transient) && fixed.Downtime > 2*current.Downtime
-	if fixed.Effect == TradeOff && id == answer.RaiseSession && prolongsExits {
+	// The log has one deployment, but stale instance IDs would wait out the longer session in every one.
+	prolongsDeployments := fix.minor && s.draft.story.ranked[0][0].Detail == incident.DetailRenamed && fixed.Downtime > 2*current.Downtime
+	if fixed.Effect == TradeOff && id == answer.RaiseSession && prolongsDeployments {
 		return Harmful
 	}
 	// The judge ignores a small share of the downtime, but an assumed timeout may have inflated that.

@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 func TestAFailingListenerRanksByItsBackOffs(t *testing.T) {
@@ -36,4 +38,23 @@ func TestFailedWritesAreNotChargedWithTheStartup(t *testing.T) {
 		eventAt("5m", "restart", `who = "app-3"`, "graceful = false", `down = "7m"`)+
 			eventAt("22m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "90s"`))
 	wantAll(t, flatOutput("analyze", "server.log"), "BROKER ERROR", "no rebalance in this incident", "partition-min")
+}
+
+func TestTuneNamesTheFloorFaultBehindItsOtherChanges(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 6, rate = \"5/s\", backlog = 6000 }]",
+		fleetOf("kafkajs", 3, "0s", false)+`
+per-record = "150ms"
+config = { eachBatch = true, auto.offset.reset = "earliest" }`, "")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "in a full batch", "nor in a crash of the coordinator's broker (safety floor)")
+}
+
+func TestAStuckTopicChangeIsNotRoutine(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(35), fleetOf("java-3.9", 4, "2s", false)+"\non-revoke = \"40s\"",
+		rolloutOf("deployment")+eventAt("19m", "partitions", `topic = "t"`, "count = 24"))
+	screen := flatOutput("analyze", "server.log")
+	wantAll(t, screen, "stuck rebalance after a")
+	wantNone(t, screen, "Routine Topic change")
 }

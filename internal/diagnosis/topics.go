@@ -7,6 +7,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/rounded"
 	"simulate/sim/trace"
 )
 
@@ -61,5 +62,10 @@ func (d *diagnoser) topicChangeBeside(all []finding.Incident) []finding.Incident
 	in.Routine, in.Findings = true, foundAt(r.At, finding.NoProblem, "rebalanced for a topic change", finding.Explanation{
 		Name: incident.MetadataChanges.String(), Cause: addedPartitions,
 	})
+	wait := first(d.Faults, func(f *incident.Fault) bool { return f.Symptom == incident.SymptomLateJoin && f.At == r.At })
+	if wait != nil && r.For() > d.stuckAfter && all[0].Findings[0].At != r.At { // no other incident is about that wait
+		stuck := foundAt(r.At, finding.Stuck, "waited "+rounded.Duration(r.For())+" after a topic change", d.explain(wait, nil, true))
+		in.Routine, in.Title, in.Findings = false, "stuck rebalance after a "+topicChangeTitle, append(stuck, in.Findings...)
+	}
 	return []finding.Incident{in}
 }

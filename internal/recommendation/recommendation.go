@@ -387,6 +387,9 @@ func cure(t *tuning.Tune) string {
 		if slices.Contains(a.Current.FailsFloor, a.Cured[0]) && a.Cause != nil { // the cause below is another fault
 			return "no more healthy evictions in " + a.Cured[0] + " (safety floor)"
 		}
+		if floorOnly := curedForFloor(a); floorOnly != "" { // some changes do nothing for the scenario
+			return "no more healthy evictions in " + a.Cured[0] + ", nor in " + floorOnly + " (safety floor)"
+		}
 		return "no more healthy evictions in " + a.Cured[0]
 	case scriptEvicts && after >= 1 && before-after >= max(0.75, before/4):
 		return fmt.Sprintf("fewer healthy evictions (%.0f instead of %.0f)", after, before)
@@ -403,6 +406,15 @@ func cure(t *tuning.Tune) string {
 		return "fewer restarts by the liveness probe"
 	}
 	return ""
+}
+
+// curedForFloor returns a fault of the safety floor that a recommendation cures beside the scenario's cause, or "".
+func curedForFloor(a *safety.Assessment) string {
+	i := slices.IndexFunc(a.Cured, func(fault string) bool { return slices.Contains(a.Current.FailsFloor, fault) })
+	if i < 1 || a.Cause == nil {
+		return ""
+	}
+	return a.Cured[i]
 }
 
 // productionGain says what a recommendation cures and saves.
