@@ -431,7 +431,8 @@ func (v *view) silentHandler(s setup, path, what string, d random.Distribution, 
 		members := max(1, s.fleet.Count)
 		batches = max(1, (v.partitionsOf(v.groupOf(s.fleet))+members-1)/members)
 	}
-	if c.RebalanceTimeout > 0 && need+c.HeartbeatInterval >= c.RebalanceTimeout/time.Duration(batches) { // a rebalance would still evict it
+	evictedInRebalance := c.RebalanceTimeout > 0 && need+c.HeartbeatInterval >= c.RebalanceTimeout/time.Duration(batches)
+	if evictedInRebalance {
 		fix = cure{instead: s.advise(answer.ShortenBatches) + "; or raise both the session timeout and " + rebalanceTimeout}
 	}
 	if fewer := s.advise(answer.FewerRecords); what == aFullBatch && fewer != "" && v.smallerBatchFits(s, c.SessionTimeout-c.HeartbeatInterval) {

@@ -219,8 +219,8 @@ func (s subject) qualify(fix *Fix, current, fixed Outcome, forWorstOfSeveral boo
 		return TradeOff
 	}
 	// The log has one deployment, but stale instance IDs would wait out the longer session in every one.
-	prolongsDeployments := fix.minor && s.draft.story.ranked[0][0].Detail == incident.DetailRenamed && fixed.Downtime > 2*current.Downtime
-	if fixed.Effect == TradeOff && id == answer.RaiseSession && prolongsDeployments {
+	besideStaleIDs := fix.minor && s.draft.story.ranked[0][0].Detail == incident.DetailRenamed
+	if fixed.Effect == TradeOff && id == answer.RaiseSession && besideStaleIDs && fixed.Downtime > 2*current.Downtime {
 		return Harmful
 	}
 	// The judge ignores a small share of the downtime, but an assumed timeout may have inflated that.

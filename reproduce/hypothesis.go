@@ -146,16 +146,23 @@ func preferShutdowns(faults []incident.Fault) {
 }
 
 // knownPollInterval returns the max.poll.interval.ms that the user gave, or the default if leaves recur with its timing.
-// Otherwise it returns 0, and the interval is fitted to the earliest leave.
+// It returns 0 if no member stayed that long, because a run without a poll timeout would then pass for slow processing.
 func (c *choices) knownPollInterval(faults []incident.Fault) time.Duration {
 	known := fleet{settings: slices.Concat(c.set, c.config)}
 	timed := slices.DeleteFunc(slices.Clone(faults), func(f incident.Fault) bool {
 		return !diagnosis.LeftAtPollTimeout(f) || (since(f.Since, f.At)-kafka.DefaultPollInterval).Abs() >= incident.LateJoin
 	})
-	if given := known.duration(maxPollInterval); given > 0 || len(timed) < 2 {
-		return given
+	interval := known.duration(maxPollInterval)
+	if interval == 0 && len(timed) > 1 {
+		interval = kafka.DefaultPollInterval
 	}
-	return kafka.DefaultPollInterval
+	mayHaveExpired := func(f incident.Fault) bool {
+		return slices.Contains(f.Kinds, incident.FaultSlow) && since(f.Since, f.At) >= interval-Within
+	}
+	if !slices.ContainsFunc(faults, mayHaveExpired) {
+		return 0
+	}
+	return interval
 }
 
 // hasOneHang reports whether the only two leaves without a reason began and ended one long join phase. The second member had

@@ -351,7 +351,8 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 	}
 	if stall := t.draft.openStall(); stall > 0 {
 		r.Settings = append(r.Settings, Inferred{
-			Key: "for", Value: remedy.Span(stall.Round(time.Second)), Origin: string(assumed), Why: "the log ends before the member polls again",
+			Key: "for", Value: remedy.Span(stall.Round(time.Second)), Origin: string(assumed),
+			Why: "the log ends before the member polls again",
 		})
 	}
 	return r

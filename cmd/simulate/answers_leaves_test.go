@@ -67,3 +67,12 @@ autoscaler = { min = 2, max = 20, lag = 500, stabilization = "60s" }`, "")
 	wantAll(t, screen, "as under an autoscaler", "Scale less often")
 	wantNone(t, screen, "Other incidents")
 }
+
+func TestShutdownsAloneDoNotReproduceSlowProcessing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(10), fleetOf("kafka-python", 3, "0s", false),
+		eventAt("4m", "scale", `who = "app"`, "to = 0")+eventAt("4m20s", "scale", `who = "app"`, "to = 3"))
+	screen := flatOutput("reproduce", "server.log", "-o", "r.toml", "--client", "kafka-python",
+		"--set", "max.poll.interval.ms=5m", "--assume", "slow-processing")
+	wantAll(t, screen, "NOT REPRODUCED: slow processing (assumed)")
+}
