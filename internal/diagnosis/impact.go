@@ -260,7 +260,9 @@ func (d *diagnoser) countEviction(in *finding.Incident, f *incident.Fault) {
 
 // mayBeHung reports whether the logs show a poll timeout, and no sign that the consumer ever recovered from one.
 func (d *diagnoser) mayBeHung(f *incident.Fault) bool {
-	recovered := func(o incident.Fault) bool { return o.Symptom == incident.SymptomPollTimeout && o.Successor == f.Member }
+	recovered := func(o incident.Fault) bool {
+		return o.Symptom == incident.SymptomPollTimeout && o.Successor == f.Member
+	}
 	return f.Symptom == incident.SymptomPollTimeout && f.Successor == "" && !d.ClientView &&
 		(f.Member == "" || !slices.ContainsFunc(d.Faults, recovered)) &&
 		!slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.PollTimeouts > 1 })
