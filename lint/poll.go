@@ -133,7 +133,8 @@ func (v *view) backOffTooLong(s setup) {
 	if c.BackOffMultiplier > 1 {
 		key = "back-off-max"
 	}
-	v.report(s.at(key), cure{"shorten the back-off, or use ContainerPausingBackOffHandler", s.set(key, seconds((interval-work)/2))},
+	const instead = "shorten the back-off and add retries, or failing records are skipped sooner; or use ContainerPausingBackOffHandler"
+	v.report(s.at(key), cure{instead, s.set(key, seconds((interval-work)/2))},
 		"the error handler sleeps for up to %s%s, but %s is %s. One failing record removes the consumer from the group",
 		in(longest), after, maxPollInterval, in(interval))
 }

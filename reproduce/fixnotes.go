@@ -95,6 +95,8 @@ func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	if r.Effect == answer.NoMargin {
 		notes = append(notes, r.Notes...)
 	}
+	stateAssumed := s.draft.fleets[0].streams() && s.draft.fleets[0].setting("restore-time").origin != given
+	notes.add(r.ID == answer.Dynamic && stateAssumed, "Only for tasks without state; otherwise test with --set restore-time.")
 	mayBeKilled := r.ID == answer.Dynamic && s.draft.choices.kind == incident.FaultRestart && !s.Scenario.UsesConsumerProtocol()
 	notes.add(r.ID == answer.LeaveOnClose || mayBeKilled, "This cannot help after an OOM kill, so check the exit code first.")
 	notes.add(r.ID == answer.LeaveOnClose && s.draft.fleets[0].streams(), answer.NeedsVolume+": without one, this change can add downtime.")

@@ -58,3 +58,16 @@ func TestAStuckTopicChangeIsNotRoutine(t *testing.T) {
 	wantAll(t, screen, "stuck rebalance after a")
 	wantNone(t, screen, "Routine Topic change")
 }
+
+// An error handler skips a record when its retries run out, so a shorter back-off alone can lose records.
+func TestAShorterBackOffRetriesForAsLong(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for config, retries := range map[string]int{
+		`back-off = "6m", max-retries = 3`:                                                108, // 18m
+		`back-off = "10s", back-off-multiplier = 3, back-off-max = "6m", max-retries = 6`: 112, // 10s+30s+90s+270s+12m
+	} {
+		saveApp(t, underLoad(30), fleetOf("spring", 2, "0s", false)+"\nconfig = { "+config+" }",
+			eventAt("2m", "fail-records", `who = "app"`, `for = "8m"`))
+		wantAll(t, flatOutput("run", "app.toml", "--verbose"), fmt.Sprintf("config.max-retries=%d ", retries))
+	}
+}

@@ -124,7 +124,8 @@ boot = "spring-boot-half-cpu"
 per-record = "2ms"
 pod = { kind = "statefulset", scheduling = { min = "35s", max = "50s" } }
 config = { num.stream.threads = 2, restore-time = "2m" }`, rollout)
-	wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "as in a rolling deployment", "max.poll.interval.ms=5m")
+	screen = flatOutput("reproduce", "server.log", "-o", "r.toml")
+	wantAll(t, screen, "as in a rolling deployment", "max.poll.interval.ms=5m", "Only for tasks without state")
 }
 
 func TestTuneDoesNotRuleOutTimeoutsThatItDidNotSearch(t *testing.T) {

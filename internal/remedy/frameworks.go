@@ -1,7 +1,9 @@
 package remedy
 
 import (
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -69,6 +71,18 @@ func FrameworkParam(f *scenario.Fleet) (key, values string) {
 	return "", ""
 }
 
+// retriesToLast returns how many retries last as long as those of a Spring error handler, if no back-off exceeds a limit.
+func retriesToLast(c *consumers.Config, limit time.Duration) int {
+	const longestRamp = 64 // a back-off that at least doubles is constant by then
+	ramp, retries := min(c.Spring.MaxRetries, longestRamp), c.Spring.MaxRetries
+	excess := func(retry int) float64 { return max(0, c.Spring.BackOffBefore(retry)-limit).Seconds() }
+	lost := float64(retries-ramp) * excess(ramp)
+	for retry := 1; retry <= ramp; retry++ {
+		lost += excess(retry)
+	}
+	return int(min(math.MaxInt32, float64(retries)+math.Ceil(lost/max(limit, time.Millisecond).Seconds())))
+}
+
 // framework proposes changes to the settings of Spring, Streams and Connect.
 func (z *sizer) framework(id answer.FixID) Proposal {
 	c := &z.fleet.Plan.Config
@@ -78,8 +92,12 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 		if c.Spring.BackOffMultiplier > 1 {
 			key = "back-off-max"
 		}
-		p := setting(key, Span(most))
-		p.Cost = "Raise the number of retries too, or failing records are skipped sooner."
+		retries := strconv.Itoa(retriesToLast(c, most))
+		p := Proposal{Title: key + "=" + Span(most) + ", " + retries + " retries"}
+		p.Cost = "The added retries keep the error handler from skipping a failing record sooner."
+		p.changes = func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
+			return append(setting(key, Span(most)).changes(s, fleets), setting("max-retries", retries).changes(s, fleets)...)
+		}
 		return when(c.Spring.BackOffBefore(c.Spring.MaxRetries) > most, p)
 	case answer.ImmediateStop:
 		return when(OutlastsShutdown(z.Subject.Scenario, z.fleet), setting("immediate-stop", "true"))
