@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"simulate/clientconfig"
 	"simulate/incident"
@@ -64,6 +65,12 @@ func (s *Set) written() (string, error) {
 // flag is how the user gave a setting.
 func (s setting) flag() string {
 	return "--set " + scenario.Brief(s.key+"="+strings.Trim(s.value, `"`))
+}
+
+// givenDuration returns the value of a timeout from --set or a configuration, or 0.
+func (c *choices) givenDuration(key string) time.Duration {
+	known := fleet{settings: slices.Concat(c.set, c.config)}
+	return known.duration(key)
 }
 
 // appliesTo reports whether a setting has an effect in a group of some library.

@@ -73,13 +73,13 @@ var silencers = []incident.FaultKind{incident.FaultCrash, incident.FaultRestart,
 
 // candidateFaults returns the faults of a group, with what the options add to the evidence.
 func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault {
-	known := fleet{settings: slices.Concat(c.set, c.config)}
+	heartbeat := c.givenDuration(heartbeatInterval)
 	// In a planned change all waits are short. If they recur, they are the client's usual time to rejoin.
 	waits := slices.DeleteFunc(slices.Clone(g.Faults), func(f incident.Fault) bool { return f.Symptom != incident.SymptomLateJoin })
 	usual := o.Assume == "" && len(waits) > 1 && diagnosis.Planned(g)
 	all := slices.DeleteFunc(slices.Clone(g.Faults), func(f incident.Fault) bool {
 		return !needsSketch(g) && f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime &&
-			(usual || since(f.At, f.Until) <= known.duration(heartbeatInterval)+atOnce)
+			(usual || since(f.At, f.Until) <= heartbeat+atOnce)
 	})
 	profile, _ := consumers.FindProfile(o.Client)
 	neverTimesOut := o.Client != "" && !profile.Has(maxPollInterval) && o.Assume != incident.FaultSlow
@@ -148,11 +148,10 @@ func preferShutdowns(faults []incident.Fault) {
 // knownPollInterval returns the max.poll.interval.ms that the user gave, or the default if leaves recur with its timing.
 // It returns 0 if no member stayed that long, because a run without a poll timeout would then pass for slow processing.
 func (c *choices) knownPollInterval(faults []incident.Fault) time.Duration {
-	known := fleet{settings: slices.Concat(c.set, c.config)}
 	timed := slices.DeleteFunc(slices.Clone(faults), func(f incident.Fault) bool {
 		return !diagnosis.LeftAtPollTimeout(f) || (since(f.Since, f.At)-kafka.DefaultPollInterval).Abs() >= incident.LateJoin
 	})
-	interval := known.duration(maxPollInterval)
+	interval := c.givenDuration(maxPollInterval)
 	if interval == 0 && len(timed) > 1 {
 		interval = kafka.DefaultPollInterval
 	}

@@ -24,8 +24,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	if headline.Verdict == finding.CoordinatorLost && len(faults[0]) == 0 && d.unharmedByMoves() {
 		anchors[0] = d.loads()
 	}
+	writes := slices.IndexFunc(all, isBrokerError)
 	beforeFailedWrites := func(nearest int, at logs.Instant) bool {
-		return nearest == 0 && len(anchors[0]) == 0 && headline.Verdict == finding.BrokerError && all[0].Starts[0].Sub(at) > aftermath
+		return nearest == 0 && len(anchors[0]) == 0 && writes == 0 && all[0].Starts[0].Sub(at) > aftermath
 	}
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
@@ -33,7 +34,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		if waited := headline.Verdict == finding.Stuck || headline.Verdict == finding.Slow; countsAll || waited && headline.At == r.At {
 			nearest, gap = 0, 0 // the headline is about this rebalance
 		}
-		if writes := slices.IndexFunc(all, isBrokerError); writes >= 0 && r.Reason == trace.AppendFailed {
+		if writes >= 0 && r.Reason == trace.AppendFailed {
 			nearest, gap = writes, 0
 		}
 		unrelated := gap > r.For()+aftermath || r.Until != logs.NoTime && beforeFailedWrites(nearest, r.Until)

@@ -384,13 +384,7 @@ func cure(t *tuning.Tune) string {
 	case a.OnlyOverruns:
 		return "no more poll timeouts"
 	case len(a.Cured) > 0 && !slices.ContainsFunc(a.Incurable, beyondFloor):
-		if slices.Contains(a.Current.FailsFloor, a.Cured[0]) && a.Cause != nil { // the cause below is another fault
-			return "no more healthy evictions in " + a.Cured[0] + " (safety floor)"
-		}
-		if floorOnly := curedForFloor(a); floorOnly != "" { // some changes do nothing for the scenario
-			return "no more healthy evictions in " + a.Cured[0] + ", nor in " + floorOnly + " (safety floor)"
-		}
-		return "no more healthy evictions in " + a.Cured[0]
+		return "no more healthy evictions in " + curedFaults(a)
 	case scriptEvicts && after >= 1 && before-after >= max(0.75, before/4):
 		return fmt.Sprintf("fewer healthy evictions (%.0f instead of %.0f)", after, before)
 	case len(a.Cured) > 0 && scriptEvicts && after >= before/2:
@@ -408,13 +402,17 @@ func cure(t *tuning.Tune) string {
 	return ""
 }
 
-// curedForFloor returns a fault of the safety floor that a recommendation cures beside the scenario's cause, or "".
-func curedForFloor(a *safety.Assessment) string {
-	i := slices.IndexFunc(a.Cured, func(fault string) bool { return slices.Contains(a.Current.FailsFloor, fault) })
-	if i < 1 || a.Cause == nil {
-		return ""
+// curedFaults names the first fault that a recommendation cures. Beside a cause, it also marks the first one of the safety
+// floor, because the changes for that fault may do nothing for the scenario.
+func curedFaults(a *safety.Assessment) string {
+	ofFloor := slices.IndexFunc(a.Cured, func(fault string) bool { return slices.Contains(a.Current.FailsFloor, fault) })
+	switch {
+	case ofFloor < 0 || a.Cause == nil:
+		return a.Cured[0]
+	case ofFloor == 0:
+		return a.Cured[0] + " (safety floor)"
 	}
-	return a.Cured[i]
+	return a.Cured[0] + ", nor in " + a.Cured[ofFloor] + " (safety floor)"
 }
 
 // productionGain says what a recommendation cures and saves.

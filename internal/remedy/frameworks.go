@@ -93,11 +93,9 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 			key = "back-off-max"
 		}
 		retries := strconv.Itoa(retriesToLast(c, most))
-		p := Proposal{Title: key + "=" + Span(most) + ", " + retries + " retries"}
+		p := setting(key, Span(most))
+		p.Title, p.changes = p.Title+", "+retries+" retries", both(p.changes, setting("max-retries", retries).changes)
 		p.Cost = "The added retries keep the error handler from skipping a failing record sooner."
-		p.changes = func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
-			return append(setting(key, Span(most)).changes(s, fleets), setting("max-retries", retries).changes(s, fleets)...)
-		}
 		return when(c.Spring.BackOffBefore(c.Spring.MaxRetries) > most, p)
 	case answer.ImmediateStop:
 		return when(OutlastsShutdown(z.Subject.Scenario, z.fleet), setting("immediate-stop", "true"))
