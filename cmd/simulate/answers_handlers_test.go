@@ -71,3 +71,18 @@ func TestAShorterBackOffRetriesForAsLong(t *testing.T) {
 		wantAll(t, flatOutput("run", "app.toml", "--verbose"), fmt.Sprintf("config.max-retries=%d ", retries))
 	}
 }
+
+func TestAShorterBackOffKeepsTheRetriesOfAnotherFleet(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(30), fleetOf("spring", 2, "0s", false)+`
+config = { back-off = "6m", max-retries = 3 }
+[[fleet]]
+name = "patient"
+group = "app"
+client = "spring"
+topics = ["t"]
+config = { back-off = "10s", max-retries = 1000 }`, eventAt("2m", "fail-records", `who = "app-1"`, `for = "8m"`))
+	screen := flatOutput("run", "app.toml", "--verbose")
+	wantAll(t, screen, "fleet.app.config.max-retries=108")
+	wantNone(t, screen, "fleet.patient.config.max-retries")
+}

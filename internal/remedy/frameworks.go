@@ -92,9 +92,12 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 		if c.Spring.BackOffMultiplier > 1 {
 			key = "back-off-max"
 		}
-		retries := strconv.Itoa(retriesToLast(c, most))
 		p := setting(key, Span(most))
-		p.Title, p.changes = p.Title+", "+retries+" retries", both(p.changes, setting("max-retries", retries).changes)
+		p.Title += ", " + strconv.Itoa(retriesToLast(c, most)) + " retries"
+		p.changes = both(p.changes, eachFleet(func(f *scenario.Fleet) []scenario.Change {
+			retries := retriesToLast(&f.Plan.Config, most)
+			return changeIf(retries > f.Plan.Config.Spring.MaxRetries, Path(f, "max-retries"), strconv.Itoa(retries))
+		}))
 		p.Cost = "The added retries keep the error handler from skipping a failing record sooner."
 		return when(c.Spring.BackOffBefore(c.Spring.MaxRetries) > most, p)
 	case answer.ImmediateStop:
