@@ -2,6 +2,7 @@ package lint
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -133,8 +134,11 @@ func (v *view) backOffTooLong(s setup) {
 	if c.BackOffMultiplier > 1 {
 		key = "back-off-max"
 	}
-	const instead = "shorten the back-off and add retries, or failing records are skipped sooner; or use ContainerPausingBackOffHandler"
-	v.report(s.at(key), cure{instead, s.set(key, seconds((interval-work)/2))},
+	// There is no --set, because it holds one key. A shorter back-off alone makes the handler skip a failing record sooner.
+	shorter := seconds((interval - work) / 2)
+	instead := fmt.Sprintf("set %s to %s and max-retries to %d, so that failing records are not skipped sooner; "+
+		"or use ContainerPausingBackOffHandler", key, in(shorter), remedy.RetriesToLast(&s.plan.Config, shorter))
+	v.report(s.at(key), cure{instead: instead},
 		"the error handler sleeps for up to %s%s, but %s is %s. One failing record removes the consumer from the group",
 		in(longest), after, maxPollInterval, in(interval))
 }

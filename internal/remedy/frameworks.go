@@ -71,8 +71,8 @@ func FrameworkParam(f *scenario.Fleet) (key, values string) {
 	return "", ""
 }
 
-// retriesToLast returns how many retries last as long as those of a Spring error handler, if no back-off exceeds a limit.
-func retriesToLast(c *consumers.Config, limit time.Duration) int {
+// RetriesToLast returns how many retries last as long as those of a Spring error handler, if no back-off exceeds a limit.
+func RetriesToLast(c *consumers.Config, limit time.Duration) int {
 	const longestRamp = 64 // a back-off that at least doubles is constant by then
 	ramp, retries := min(c.Spring.MaxRetries, longestRamp), c.Spring.MaxRetries
 	excess := func(retry int) float64 { return max(0, c.Spring.BackOffBefore(retry)-limit).Seconds() }
@@ -93,9 +93,9 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 			key = "back-off-max"
 		}
 		p := setting(key, Span(most))
-		p.Title += ", " + strconv.Itoa(retriesToLast(c, most)) + " retries"
+		p.Title += ", " + strconv.Itoa(RetriesToLast(c, most)) + " retries"
 		p.changes = both(p.changes, eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			retries := retriesToLast(&f.Plan.Config, most)
+			retries := RetriesToLast(&f.Plan.Config, most)
 			return changeIf(retries > f.Plan.Config.Spring.MaxRetries, Path(f, "max-retries"), strconv.Itoa(retries))
 		}))
 		p.Cost = "The added retries keep the error handler from skipping a failing record sooner."
