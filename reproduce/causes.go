@@ -171,6 +171,8 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		unlike := diagnosis.UnlikeReturn(same, &worst)
 		if eviction, rest, more := strings.Cut(worst.Evidence, ". "); more && unlike != "" { // that sentence is about another member
 			worst.Evidence = eviction + ". As for " + cmp.Or(worst.Client, "the first") + ", " + strings.ToLower(rest[:1]) + rest[1:]
+		} else if more {
+			worst.Evidence = eviction + ". " + diagnosis.AsSecondSentence(rest, diagnosis.RangeOfReturns(same, &worst))
 		}
 		caveat := cmp.Or(unlike, diagnosis.ShorterWaits(same, &worst), diagnosis.LeftEmpty(g, same))
 		worst.Evidence = diagnosis.AsSecondSentence(worst.Evidence, caveat)

@@ -263,7 +263,8 @@ type Incident struct {
 
 // TestedFix is the verdict on one fix over all hypotheses.
 type TestedFix struct {
-	Title      string // with a condition that the report has no room to explain; "" for the fix's own title
+	Name       string // without a value that rests on a guess
+	Title      string // of its row, with a condition or value that the report has no room to explain
 	Effect     string // as tables show it
 	Condition  string // on which Effect depends, as a sentence without its subject; or ""
 	Obstacle   string // to its use in some libraries, in the same form; a full screen omits it

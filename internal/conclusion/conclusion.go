@@ -52,6 +52,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	a.NamesHypotheses = (a.Untested == "" || a.Candidates != nil) && !a.OnlyBlocker
 	if len(r.Current) > 1 && len(r.Fixes) > 0 && a.Try < 0 && a.Candidates != nil && !a.BesideCause {
 		a.Assume = string(firstToExamine(r))
+	} else if missesLikeliest(r) && a.Candidates != nil && !a.BesideCause {
+		a.Assume = string(r.Causes[0].Faults[0])
 	}
 	return a
 }
@@ -249,7 +251,7 @@ func outdone(r *reproduce.Reproduction) bool {
 // reservations names the causes for which the tested fixes do not apply, or returns "". try is the advised fix, or -1.
 func reservations(r *reproduce.Reproduction, try int) string {
 	var all []string
-	busy := slices.IndexFunc(r.Fixes, func(f reproduce.Fix) bool { return assumesBusy(r, f) })
+	busy := slices.IndexFunc(r.Fixes, func(f reproduce.Fix) bool { return assumesBusy(r, f) && !missesLikeliest(r) })
 	if hasDetail(r, incident.DetailAutoscaled) && firstDetail(r) == faultdetail.LateRejoin {
 		all = append(all, diagnosis.SizeSwings)
 	}

@@ -68,17 +68,12 @@ func understates(r *reproduce.Reproduction, o reproduce.Outcome, hypothesis int)
 	return o.Stalled && (r.Batch > 0 || slices.ContainsFunc(r.Current, costlier) || slices.ContainsFunc(r.Fixes, costlierFix))
 }
 
-// conditionalTitles name the fixes for a restart whose process may have been killed.
-var conditionalTitles = map[answer.FixID]string{
-	answer.CloseOnExit: "close on exit, unless killed", answer.LeaveOnClose: "leave on close, unless killed",
-}
-
 func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix) {
 	for n, f := range r.Fixes {
-		row := answer.TestedFix{Effect: effect(&f)}
-		// The logs do not show the pauses that a shorter session would evict. Only an advised fix has a note about that.
 		isBest := func(c answer.Candidate) bool { return c.Best == n }
 		advised := n == a.Try || a.Try < 0 && len(r.Current) > 1 && slices.ContainsFunc(a.Candidates, isBest)
+		row := answer.TestedFix{Effect: effect(&f), Name: name(&f), Title: rowTitle(r, &f, n == a.Try, advised)}
+		// The logs do not show the pauses that a shorter session would evict. Only an advised fix has a note about that.
 		if f.ID == string(answer.LowerSession) && f.Effect == reproduce.Helps && (!advised || outlastsSessions(r)) {
 			row.Effect = answer.Undecided.Label()
 		}
@@ -90,35 +85,6 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		}
 		if n != a.Try && (f.Effect == reproduce.Helps || f.Effect == reproduce.Depends) { // the fix to try has its notes
 			row.Obstacle = obstacle(r, answer.FixID(f.ID))
-		}
-		if len(r.Current) > 1 || n != a.Try && (mayBeCrashLoop(r) || !firstCauseDecided(r)) {
-			row.Title = conditionalTitles[answer.FixID(f.ID)]
-		}
-		if f.ID == string(answer.Dynamic) && needsClose(r, f) && firstDetail(r) == faultdetail.Loop {
-			row.Title = "dynamic, unless killed"
-		}
-		hasRoom := len(r.Current) == 1 && !strings.Contains(f.Title, ",")
-		if f.ID == string(answer.Static) && !advised && f.Effect == reproduce.Helps && hasRoom { // an advised fix has a note about that
-			row.Title = f.Title + ", if IDs stay"
-		}
-		keyUnknown := library(r) == "" && setting(r, "max.poll.interval.ms", "given") == "" // libraries differ in it
-		if f.ID == string(answer.RaisePoll) && f.Guess == "" && len(r.Current) > 1 && keyUnknown {
-			row.Title = strings.Replace(f.Title, "max.poll.interval.ms=", "rebalance timeout ", 1)
-		}
-		if f.ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.SlowShutdown {
-			row.Title = "the listener returns in time"
-		}
-		if assumesBusy(r, f) && f.Guess != "" && n == a.Try {
-			row.Title = "shorter batches, if busy"
-		}
-		if f.ID == string(answer.ShortenBatches) && firstDetail(r) == faultdetail.Blocked {
-			row.Title = "the call returns in time"
-		}
-		if f.ID == string(answer.ShortenBatches) && firstDetail(r) == faultdetail.OnAssign {
-			row.Title = "a shorter assign callback"
-		}
-		if f.ID == string(answer.Cooperative) && f.Outcomes[0].Effect == reproduce.Depends {
-			row.Title = "cooperative, if short batches"
 		}
 		for i, o := range f.Outcomes {
 			row.NoProgress = append(row.NoProgress, understates(r, o, i))

@@ -45,11 +45,12 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 		e.Cause = AsSecondSentence(e.Cause, sinceMigration)
 	}
 	if e.Rank > 0 { // it follows the eviction and the member's return, before any detail that a full screen omits
+		same := d.faults[e.Rank-1]
 		eviction, rest, _ := strings.Cut(e.Cause, ". ")
 		if rest != "" {
 			eviction += "."
 		}
-		e.Cause = strings.TrimSpace(eviction + " " + AsSecondSentence(rest, UnlikeReturn(d.faults[e.Rank-1], f)))
+		e.Cause = strings.TrimSpace(eviction + " " + AsSecondSentence(rest, cmp.Or(UnlikeReturn(same, f), RangeOfReturns(same, f))))
 	}
 	return e
 }
@@ -62,63 +63,6 @@ func (d *diagnoser) expiredSinceMigration(f *incident.Fault) bool {
 	wasClassic := len(d.Rebalances) > 0 && len(d.Epochs) > 0 && d.Rebalances[0].At < d.Epochs[0].At
 	expiredAsClassic := func(o incident.Fault) bool { return o.Symptom == incident.SymptomExpired && !o.UsesConsumerProtocol() }
 	return mayHaveSurvived && wasClassic && d.cause(incident.Migration) != nil && !slices.ContainsFunc(d.Faults, expiredAsClassic)
-}
-
-// UnlikeReturn names a member that was away for much longer or shorter than that of an undecided expiry, or whose series of
-// evictions is a separate one. It returns "" if there is none. same holds the faults that are reported as one.
-func UnlikeReturn(same []incident.Fault, f *incident.Fault) string {
-	returned := func(o *incident.Fault) bool { return o.At != logs.NoTime && o.Until != logs.NoTime && o.Until > o.At }
-	undecided := len(f.Kinds) > 1 && f.Kinds[0] != incident.FaultDeployment // the restarts of a rollout differ in length anyway
-	if f.Symptom != incident.SymptomExpired || !undecided || f.Detail != incident.NoDetail || !returned(f) {
-		return ""
-	}
-	other := first(same, func(o *incident.Fault) bool {
-		own, its := f.Until.Sub(f.At), o.Until.Sub(o.At)
-		return returned(o) && o.Client != f.Client && max(own, its) > 3*min(own, its)+30*time.Second
-	})
-	if other == nil {
-		return separateSeries(same, f.Client)
-	}
-	return other.Client + " rejoined after " + rounded.Duration(other.Until.Sub(other.At)) + " instead of " +
-		rounded.Duration(f.Until.Sub(f.At)) + ", so its cause may differ."
-}
-
-// separateSeries names another client that was evicted repeatedly, but only before or after the evictions of one. It returns ""
-// if there is none.
-func separateSeries(same []incident.Fault, client string) string {
-	times := map[string][]logs.Instant{}
-	for _, f := range same {
-		times[f.Client] = append(times[f.Client], f.At)
-	}
-	own := times[client]
-	other := first(same, func(o *incident.Fault) bool {
-		its := times[o.Client]
-		return len(its) > 1 && (slices.Max(its) < slices.Min(own) || slices.Min(its) > slices.Max(own))
-	})
-	if other == nil || other.Client == "" {
-		return ""
-	}
-	return other.Client + " was evicted " + metrics.Times(len(times[other.Client])) + " in another period, so its cause may differ."
-}
-
-// ShorterWaits says that the other late rejoins in same were much shorter than the worst one, or returns "".
-func ShorterWaits(same []incident.Fault, worst *incident.Fault) string {
-	isOpen := func(f incident.Fault) bool { return f.At == logs.NoTime || f.Until == logs.NoTime }
-	if len(same) < 2 || worst.Symptom != incident.SymptomLateJoin || slices.ContainsFunc(same, isOpen) {
-		return ""
-	}
-	var waits []time.Duration
-	for _, f := range same {
-		waits = append(waits, f.Until.Sub(f.At))
-	}
-	slices.Sort(waits)
-	if next := waits[len(waits)-2]; 5*next < worst.Until.Sub(worst.At) {
-		return "No other late rejoin took more than " + rounded.Duration(next) + "."
-	}
-	if median := waits[len(waits)/2]; 3*median < 2*worst.Until.Sub(worst.At) {
-		return "Most late rejoins took at most " + rounded.Duration(median) + "."
-	}
-	return ""
 }
 
 // inBurst reports whether an undecided expiry may share its cause with others at that time.

@@ -18,20 +18,6 @@ func mean(x float64) string { return strings.TrimSuffix(strconv.FormatFloat(x, '
 // letter names a fix by its row in the table.
 func (p *page) letter(i int) string { return string(rune('A' + slices.Index(p.shown(), i))) }
 
-// directions name the fixes whose value would rest on a guess.
-var directions = map[answer.FixID]string{
-	answer.RaiseSession: "longer session timeout", answer.LowerSession: "shorter session timeout",
-	answer.RaisePoll: "longer poll interval", answer.ShortenBatches: "shorter batches", answer.FewerRecords: "fewer records per poll",
-}
-
-// title leaves out a value that rests on a guess.
-func title(f *reproduce.Fix) string {
-	if f.Guess == "" {
-		return f.Title
-	}
-	return cmp.Or(directions[answer.FixID(f.ID)], f.Title)
-}
-
 // shown returns the indexes of the fixes in the table: the best under each hypothesis, then the best overall. A shorter
 // table is a prefix of a longer one, so a letter names the same fix in every format.
 func (p *page) shown() []int {
@@ -87,7 +73,7 @@ func (p *page) fixTable() {
 	}
 	add("current", r.Current, p.a.Current)
 	for _, i := range p.shown() {
-		add(p.letter(i)+") "+cmp.Or(p.a.Rows[i].Title, title(&r.Fixes[i])), r.Fixes[i].Outcomes, p.a.Rows[i])
+		add(p.letter(i)+") "+p.a.Rows[i].Title, r.Fixes[i].Outcomes, p.a.Rows[i])
 	}
 	var notes []string
 	if several && p.a.MaybeBusy {
@@ -239,14 +225,14 @@ func (p *page) under(c answer.Candidate) string {
 func (p *page) advice(i int) {
 	f := &p.r.Fixes[i]
 	label, lines, notes := "Try "+p.letter(i), f.Config, f.Notes
-	if f.Effect != reproduce.Helps {
+	if f.Effect != reproduce.Helps || i != p.a.Try {
 		label = "Option " + p.letter(i)
 	}
 	noteSaysWhatToRemove := answer.FixID(f.ID) == answer.Dynamic &&
 		strings.Contains(strings.Join(first(p.notes, notes), " "), answer.RemoveInstanceID)
 	if f.Guess != "" { // the value, and the notes that quote it, are no advice
 		key, value, _ := strings.Cut(f.Guess, "=")
-		lines = []string{fmt.Sprintf("%s. The value depends on your %s, which the logs do not show.", textfmt.Capital(title(f)), key)}
+		lines = []string{fmt.Sprintf("%s. The value depends on your %s, which the logs do not show.", textfmt.Capital(p.a.Rows[i].Name), key)}
 		notes = slices.DeleteFunc(slices.Clone(notes), func(note string) bool { return !p.All && strings.ContainsAny(note, "0123456789") })
 		notes = append([]string{fmt.Sprintf("If it is %s: %s.", value, f.Title)}, notes...)
 	} else if len(lines) == 0 || noteSaysWhatToRemove && len(lines) == 1 {

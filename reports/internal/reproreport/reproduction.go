@@ -404,7 +404,7 @@ func (p *page) match() {
 	match := []string{text}
 	if p.All || verdict(r) == reproduce.PartlyReproduced || verdict(r) == reproduce.NotReproduced {
 		for _, d := range first(p.differences, r.Remaining) {
-			match = append(match, difference(&d))
+			match = append(match, textfmt.ShortUUIDs(difference(&d), ""))
 		}
 	}
 	p.Labelled("Match", match...)
@@ -448,7 +448,7 @@ func (p *page) details() {
 	p.Labelled("Log", r.From+" to "+r.To)
 	p.Labelled("Search", metrics.Plural(r.Runs, "run")+" of "+metrics.Plural(r.Members, "consumer"))
 	for i, f := range r.Fixes {
-		if f.Effect == reproduce.Depends || i > 0 && (f.Effect == reproduce.Helps || f.Effect == reproduce.TradeOff) {
+		if i != p.a.Try && f.Effect != reproduce.NoEffect && f.Effect != reproduce.Harmful {
 			p.Blank()
 			p.advice(i)
 		}
