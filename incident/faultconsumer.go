@@ -419,7 +419,7 @@ func (k *consumerClassifier) rebalanceTimeout(f *Fault, i int) {
 		return
 	}
 	if !f.Callback && k.retriedJoins(i) >= 2 {
-		f.Detail = faultdetail.RetriedJoins
+		f.Detail = faultdetail.SlowWrites
 		f.Evidence += " Meanwhile a member repeated its join every 5s, as it does while writes time out." + faultdetail.RuleOutCommits
 		return
 	}

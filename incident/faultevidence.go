@@ -268,6 +268,7 @@ func (g *group) faults(f *Fold) []Fault {
 	noteCrashLoops(all, g.causes.failedWrites)
 	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)
+	g.noteFailedWritesOfBroker(all, f)
 	rounds := g.course.rounds.list()
 	c.noteSlowHandlers(all, rounds)
 	if g.course.assignments != assignmentsOmitted {

@@ -35,6 +35,28 @@ func noteJoinRetries(all []Fault) {
 	}
 }
 
+// noteFailedWritesOfBroker points to slow writes if the coordinator's broker failed to write to any offsets partition during an
+// unexplained wait. Brokers log no slow commit, so such a line may be the only sign of them.
+func (g *group) noteFailedWritesOfBroker(all []Fault, fold *Fold) {
+	failures := slices.DeleteFunc(fold.unwritten.list(), func(m Move) bool {
+		return !slices.ContainsFunc(g.writers, func(w int32) bool { return fold.writers.list[w].broker == m.Broker })
+	})
+	for i := range all {
+		f := &all[i]
+		from, to := f.At, f.Until
+		if f.Symptom == SymptomNotRejoined {
+			from, to = f.At.Add(-f.blocked), f.At
+		} else if f.Symptom != SymptomLateJoin || f.ordinaryWait() {
+			continue
+		}
+		n := slices.IndexFunc(failures, func(m Move) bool { return from < m.At && m.At <= to })
+		if n >= 0 && from != logs.NoTime && len(f.Kinds) > 1 && f.Detail == NoDetail {
+			f.Detail, f.Decisive = faultdetail.SlowWrites, failures[n].Line
+			f.Evidence += " Meanwhile the coordinator's broker failed to write to __consumer_offsets." + faultdetail.RuleOutCommits
+		}
+	}
+}
+
 // afterWriteTimeout reports whether a request follows another by the default offsets.commit.timeout.ms and a back-off.
 func afterWriteTimeout(first, retry logs.Instant) bool {
 	const writeTimeout, backOff = 5 * time.Second, time.Second

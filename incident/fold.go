@@ -23,6 +23,7 @@ type Fold struct {
 	writers   writers
 	shards    map[shard][]*group
 	moves     kept[Move]
+	unwritten kept[Move] // the failed writes among them, which the replay of an episode needs too
 	others    otherNames
 
 	clientGroups map[string]*group // of a client, by its name, as its records with a group said
@@ -243,6 +244,7 @@ func (f *Fold) broker(s *source, e *logs.Event) {
 	case logs.BrokerStarting, logs.BrokerStopping, logs.BrokerStopped:
 		f.ended(f.writers.list[w].groups, w, e)
 	case logs.AppendFailed:
+		f.unwritten.add(*f.moves.last(), &f.room)
 		f.appendFailed(w, *e)
 	}
 }

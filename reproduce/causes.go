@@ -104,8 +104,9 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && (s.story.routine || usualWait(&worst, len(same))) {
 			worst.Kinds = []incident.FaultKind{} // too short to call it a fault
 		}
-		if worst.Detail == incident.DetailWrites && slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}) {
-			worst.Kinds = []incident.FaultKind{} // the member waited for the brokers
+		waitedForBrokers := worst.Detail == incident.DetailWrites && slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow})
+		if waitedForBrokers || worst.Detail == faultdetail.SlowWrites && o.Assume == "" && len(all) == 0 {
+			worst.Kinds = []incident.FaultKind{}
 		}
 		unexplainedWait := (worst.Symptom == incident.SymptomLateJoin || diagnosis.MissedTogether(g, &worst)) &&
 			len(worst.Kinds) > 1 && worst.Detail == incident.NoDetail

@@ -84,7 +84,9 @@ var standsFor = map[answer.Fault][]incident.FaultKind{
 
 // addresses reports whether a proposal is for a candidate of some faults in the logs.
 func addresses(p *remedy.Proposal, same []incident.Fault) bool {
-	return slices.ContainsFunc(p.Faults, func(f answer.Fault) bool {
+	// A revoke callback that outlasts the grace period keeps the pods of a deployment from leaving.
+	letsLeave := p.ID == answer.ShortenCallback && same[0].Detail == incident.DetailStays
+	return letsLeave || slices.ContainsFunc(p.Faults, func(f answer.Fault) bool {
 		return slices.ContainsFunc(standsFor[f], func(k incident.FaultKind) bool { return slices.Contains(same[0].Kinds, k) })
 	})
 }

@@ -39,6 +39,12 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Untested = "No setting is rated: the scenario assumes that all members read the same topics. If that member does " +
 			"belong to the application, rerun with --assume."
 	}
+	if firstDetail(r) == faultdetail.SlowWrites && r.Assumed == "" {
+		a.Try, a.Candidates, a.Unless, a.BesideCause = -1, nil, "", true
+		a.Repair = "if the commits were slow, " + answer.Clause(clientOf(r), answer.RepairOffsets)
+		a.Untested = "No setting is rated: the scenario has no slow writes, and only imitates the wait. If the commits were fast, " +
+			"rerun with --assume slow-processing."
+	}
 	a.OnlyBlocker = r.Blocker != nil && len(r.Current) == 0
 	if a.OnlyBlocker && firstDetail(r) == incident.DetailAutoscaled {
 		a.Besides = r.Causes[0].Evidence + " Fix: " + sizeRepair(r) + "."
@@ -114,7 +120,8 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	}
 	best, decided := r.Fixes[0].Effect, len(r.Current) == 1
 	// If the logs cannot decide, finding the fault comes before a fix that only softens its evictions.
-	causeOpen := !decided && !slowComesFirst(r) && !deploymentComesFirst(r)
+	letsLeave := firstDetail(r) == incident.DetailStays && closesTooSlowly(r) && r.Fixes[0].ID == string(answer.ShortenCallback)
+	causeOpen := !decided && !slowComesFirst(r) && !deploymentComesFirst(r) && !letsLeave
 	leavesEvictions := causeOpen && slices.ContainsFunc(r.Current, func(now reproduce.Outcome) bool {
 		return slices.ContainsFunc(r.Fixes[0].Outcomes, func(o reproduce.Outcome) bool { return o.Fault == now.Fault && caveat(now, o) != "" })
 	})
@@ -154,8 +161,6 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	case cure.fix != "" && (firstDetail(r) != faultdetail.SharedStall || r.Assumed == ""):
 		a.Repair, a.Withheld = answer.Clause(clientOf(r), cure.fix), cure.whyNoSetting
 		return a
-	case firstDetail(r) == faultdetail.RetriedJoins:
-		a.Withheld = "The table holds only if the member's commits were fast, so check that first."
 	case firstDetail(r) == faultdetail.BusyLoop:
 		a.Withheld = answer.Describe(clientOf(r), answer.FitProbe)[0].Change + "."
 	case firstDetail(r) == faultdetail.ClosedLate:
@@ -365,6 +370,10 @@ func assumesBusy(r *reproduce.Reproduction, f reproduce.Fix) bool {
 
 func tested(r *reproduce.Reproduction, id answer.FixID) bool {
 	return slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(id) })
+}
+
+func ratedAs(r *reproduce.Reproduction, id answer.FixID, effect reproduce.Effect) bool {
+	return slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(id) && f.Effect == effect })
 }
 
 func firstDetail(r *reproduce.Reproduction) incident.FaultDetail {

@@ -58,16 +58,26 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	}
 	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash unless it keeps repeating.
 	staysOnClose := tested(r, answer.LeaveOnClose) && firstDetail(r) != faultdetail.Loop
+	exitsAsPlanned := hasDetail(r, incident.DetailStays) || hasDetail(r, faultdetail.Scheduled) || filtered && r.Assumed == fault
+	if fault == incident.FaultRestart && staysOnClose && !exitsAsPlanned && firstCauseDecided(r) && headlineFault(r) == fault {
+		return "unless the restart was planned, " + answer.Clause(clientOf(r), id)
+	}
 	if !known || fault == incident.FaultRestart && staysOnClose {
 		return ""
 	}
-	exitsAsPlanned := hasDetail(r, incident.DetailStays) || hasDetail(r, faultdetail.Scheduled) || filtered && r.Assumed == fault
 	loopComesFirst := firstDetail(r) == faultdetail.Loop || firstDetail(r) == faultdetail.BusyLoop
 	if fault == incident.FaultRestart && exitsAsPlanned && !loopComesFirst {
 		id = answer.CloseOnExit
 	}
 	if fault == incident.FaultRestart && firstDetail(r) == faultdetail.ClosedLate {
 		id = answer.RaiseGrace
+	}
+	if id == answer.CloseOnExit && closesTooSlowly(r) {
+		return answer.Clause(clientOf(r), answer.ShortenCallback) + ": close() waits for the revoke callback. Also " +
+			answer.Clause(clientOf(r), id)
+	}
+	if ratedAs(r, id, reproduce.Harmful) {
+		return ""
 	}
 	text := answer.Clause(clientOf(r), id)
 	if id == answer.RemoveStall && mayBeCallback(r) {
@@ -86,6 +96,12 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		text = strings.Replace(text, " (", " or the handler (", 1) // a short report ends before the parenthesis
 	}
 	return text
+}
+
+// closesTooSlowly reports whether a slow revoke callback keeps close() from helping.
+func closesTooSlowly(r *reproduce.Reproduction) bool {
+	futile := ratedAs(r, answer.CloseOnExit, reproduce.Harmful) || ratedAs(r, answer.CloseOnExit, reproduce.NoEffect)
+	return futile && setting(r, "on-revoke", "assumed") != ""
 }
 
 // sizeRepair returns what to do if the first cause is a change in the group's size, or "". No simulated fix acts on that.

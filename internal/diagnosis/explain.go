@@ -164,7 +164,9 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	}
 	// A member commits before it rejoins, and a broker logs no slow write.
 	late := (d.lateJoinInBrokerLog(f) || MissedTogether(d.Group, f)) && (detail == incident.NoDetail || detail == faultdetail.Filtered)
-	if late || LostInTurn(d.Group, f) || detail == faultdetail.RetriedJoins || detail == incident.DetailWrites && d.cause(incident.StoreErrors) == nil {
+	if detail == faultdetail.SlowWrites {
+		offerFirst(&e, slowCommits, slowCommitsCheck, d.client.fixes(answer.RepairOffsets))
+	} else if late || LostInTurn(d.Group, f) || detail == incident.DetailWrites && d.cause(incident.StoreErrors) == nil {
 		d.offerSlowCommits(&e)
 	}
 	if d.outlastedJoinPhase(f) && f.Kinds[0] != incident.FaultSlow {

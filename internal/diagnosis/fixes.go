@@ -234,8 +234,10 @@ func offer(e *finding.Explanation, cause, check string, fixes []answer.Fix) {
 	e.Candidates, e.Fixes = append(e.Candidates, finding.Candidate{Cause: cause, Check: check}), append(e.Fixes, fixes[0])
 }
 
+const slowCommits, slowCommitsCheck = "slow offset commits", "commit-latency-max of the consumers"
+
 func (d *diagnoser) offerSlowCommits(e *finding.Explanation) {
-	offer(e, "slow offset commits", "commit-latency-max of the consumers", d.client.fixes(answer.RepairOffsets))
+	offer(e, slowCommits, slowCommitsCheck, d.client.fixes(answer.RepairOffsets))
 }
 
 func (d *diagnoser) offerChangingTopics(e *finding.Explanation) {

@@ -48,11 +48,11 @@ const Blocked = Unfinished - 1
 // SlowShutdown marks the eviction of a member whose process exited while a listener was still running.
 const SlowShutdown = Blocked - 1
 
-// RetriedJoins marks a slow revocation during which writes to __consumer_offsets seem to have timed out, for some of the time.
-const RetriedJoins = SlowShutdown - 1
+// SlowWrites marks a wait for a member during which writes to __consumer_offsets seem to have timed out, for some of the time.
+const SlowWrites = SlowShutdown - 1
 
 // SharedStall marks poll timeouts of most members at one time. Only the causes of a reproduction have it.
-const SharedStall = RetriedJoins - 1
+const SharedStall = SlowWrites - 1
 
 // ClosedLate marks the expiries in a deployment whose other members left in time. Only the causes of a reproduction have it.
 const ClosedLate = SharedStall - 1
