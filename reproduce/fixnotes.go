@@ -91,6 +91,8 @@ func (n *noteList) add(applies bool, text string) {
 func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	// The report then leaves out the cost that quotes a value.
 	notes.add(r.ID == answer.LowerSession && f.Guess != "", "Measure your longest pause first: a shorter timeout can evict healthy consumers.")
+	restartsStatic := s.Scenario.Fleets[0].Static && s.draft.choices.kind == incident.FaultRestart
+	notes.add(r.ID == answer.LowerSession && restartsStatic, "More restarts then move partitions, which is costly with local state.")
 	notes.add(r.ID == answer.RaiseSession && f.Guess != "" && r.Effect == answer.Helps, "A crash then takes that long to detect.")
 	if r.Effect == answer.NoMargin {
 		notes = append(notes, r.Notes...)

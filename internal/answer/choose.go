@@ -1,5 +1,7 @@
 package answer
 
+import "slices"
+
 // Case is a fault with the circumstances that decide its fixes. The zero value of a field means no, or unknown.
 type Case struct {
 	Fault Fault
@@ -212,6 +214,9 @@ func (c Case) faultCandidates() []FixID {
 		}
 		if !c.Rated {
 			ids = append(ids, CloseOnExit)
+		}
+		if slices.Contains(ids, RestartSooner) { // a static member keeps its partitions if its session outlasts the restart
+			ids = append(ids, RaiseSession)
 		}
 		return append(ids, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Deployment, Scaling:

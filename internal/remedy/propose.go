@@ -146,12 +146,15 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.Dynamic:
 		return z.dynamic()
 	case answer.UniqueInstance:
-		return Proposal{Title: "use unique instance IDs", changes: eachEvent(func(e *scenario.Event) (string, string) {
-			if e.Instance == nil || len(e.Who) != 1 || e.Who[0].Kind != scenario.ByMember {
-				return "", ""
-			}
-			return "config.group.instance.id", e.Who[0].Name
-		})}
+		// The pods of a Deployment have no stable name to take.
+		canTakePodName := func(f *scenario.Fleet) bool { return f.SharedInstanceID && !s.IsDeployment(f) }
+		return Proposal{Title: "use unique instance IDs", changes: both(fleetKey("instance-ids", "stable", canTakePodName),
+			eachEvent(func(e *scenario.Event) (string, string) {
+				if e.Instance == nil || len(e.Who) != 1 || e.Who[0].Kind != scenario.ByMember {
+					return "", ""
+				}
+				return "config.group.instance.id", e.Who[0].Name
+			}))}
 	case answer.CloseOnExit:
 		return z.closeOnExit()
 	case answer.LeaveOnClose:
