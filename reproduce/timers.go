@@ -68,11 +68,13 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 	var silences []silence
 	needed := time.Duration(0) // by the hypothesis, not by the log
 	guessedLeast := false      // the lower bound holds only for the assumed fault
+	proven := time.Duration(0) // the lower bound, even if members were busy before they fell silent
 	if s.sketch {
 		b, _ = d.sketchBounds(f)
 		if logged := b.most > 0 && (b.most-b.least).Abs() < time.Second; !logged {
 			needed, b.least = b.least, 0
 		}
+		proven = b.least
 	}
 	for _, l := range lives {
 		if l.end == notRejoined && d.fate(l) != incident.FaultSlow {
@@ -85,13 +87,18 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 			needed = max(needed, since(l.fault.Until, l.fault.At)+time.Second)
 		}
 		if l.end == expired && !s.neverJoined(l) {
-			least := b.least
-			if known := d.boundSession(&b, l, heartbeat); known > 0 {
+			var own bounds
+			if known := d.boundSession(&own, l, heartbeat); known > 0 {
 				silences = append(silences, silence{known: known})
 			}
-			if b.least > least {
+			if own.least > b.least {
 				guessedLeast = silenceIsUndecided(l.fault)
 			}
+			if fromWait := own.least == s.deaf(l)-heartbeat; !fromWait || s.replacedBeforeWait(l) {
+				proven = max(proven, own.least)
+			}
+			b.atLeast(own.least)
+			b.atMost(own.most)
 		}
 	}
 	for i := range s.faults {
@@ -123,10 +130,20 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 	candidates := slices.Concat([]time.Duration{10 * time.Second, 30 * time.Second}, usualSessions)
 	stable.Sort(candidates, func(x, y time.Duration) int { return fitting(silences, y, heartbeat) - fitting(silences, x, heartbeat) })
 	value := within.choose(append([]time.Duration{cmp.Or(d.choices.session, usual), usual}, candidates...)...)
+	// A wait is unlikely to match the default by chance, unless the library was chosen to fit it.
+	matchesDefault := value == usual && (f.client.origin != assumed || f.profile().OnJava())
 	if guessedLeast {
 		b.least = 0
+	} else if !matchesDefault {
+		b.least = proven
 	}
 	return b.setting(sessionTimeout, value, usual)
+}
+
+// replacedBeforeWait reports whether a process had restarted when a rebalance began to wait for its old member. Any other member
+// may have spent part of that wait in a batch or a callback, and sent heartbeats until it was killed.
+func (s *story) replacedBeforeWait(l *life) bool {
+	return l.fault.Successor != "" && since(l.fault.Until, l.fault.At) >= s.deaf(l)-incident.BrokerLag
 }
 
 // silenceIsUndecided reports whether the candidates of an expiry differ in when the heartbeats stopped. A busy member keeps
@@ -245,6 +262,7 @@ func (d *draft) pollInterval(f *fleet) setting {
 // fitToStalls chooses a timeout within bounds. Each membership that a stall ended limits the poll interval further.
 func (d *draft) fitToStalls(f *fleet, key string, b bounds, usual time.Duration) setting {
 	s := d.story
+	mayBeShutdown := false // the leave that gives the upper bound
 	for _, l := range allLives(f.members) {
 		if s.endsInConsumerGroup(l) && d.fate(l) == incident.FaultSlow {
 			boundConsumerPatience(&b, l)
@@ -256,7 +274,9 @@ func (d *draft) fitToStalls(f *fleet, key string, b bounds, usual time.Duration)
 		}
 		switch polled := l.fault.At.Sub(s.start) - s.lastAnswer(l); {
 		case l.end == left:
-			b.atMost(polled)
+			if b.atMost(polled); b.most == polled {
+				mayBeShutdown = slices.Contains(l.fault.Kinds, incident.FaultDeployment)
+			}
 		case l.end == replaced:
 			b.atMost(polled - assumedRestart)
 		case f.static:
@@ -268,5 +288,9 @@ func (d *draft) fitToStalls(f *fleet, key string, b bounds, usual time.Duration)
 	if s.consumer { // it takes a heartbeat to get partitions, and another to notice the timeout
 		likely -= min(likely/4, 2*defaultGroupHeartbeat)
 	}
-	return b.setting(key, b.choose(usual, floorUsual(likely), floorUsual(cmp.Or(b.most, usual))), usual)
+	value := b.choose(usual, floorUsual(likely), floorUsual(cmp.Or(b.most, usual)))
+	if mayBeShutdown && value != usual {
+		b.most = 0
+	}
+	return b.setting(key, value, usual)
 }

@@ -26,8 +26,9 @@ type reproduceAnswer struct {
 		Fault string
 		Fits  bool
 	}
-	Blocker *struct{ Cause string }
-	Fixes   []struct {
+	Settings []struct{ Key, Value, Origin, Why string }
+	Blocker  *struct{ Cause string }
+	Fixes    []struct {
 		ID, Effect string
 		Notes      []string
 	}

@@ -231,6 +231,7 @@ func checkPlanted(t *testing.T, planted *drawn.Planted, seed uint64, tamper func
 	c.optionHelps()
 	c.commandsAgree()
 	c.logsNameTheCause()
+	c.inferredTimeoutsHold()
 	return c
 }
 
