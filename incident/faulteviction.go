@@ -56,8 +56,9 @@ func (c *classifier) evicted(f *Fault, i int) {
 		f.Also = []FaultKind{FaultRestart}
 		f.conclude("A broker had just loaded the group, and only this member did not reach it in time. It returned later.",
 			FaultPause, FaultNetwork, FaultCoordinator)
+		f.Handler = c.mayStopInHandler(f)
 	case afterLoad && f.Successor != "" && elapsed(f.At, f.Until) <= restartWithin:
-		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
+		c.replacedAfterLoad(f, i, own != nil)
 	case (afterLoad || own == nil && c.outlivedLoad(f, i)) && c.leftBeforeLoad():
 		f.Also = []FaultKind{FaultDeployment}
 		f.conclude("Other members left just before the coordinator moved, so it may have shut down when no broker could take its "+
@@ -73,6 +74,21 @@ func (c *classifier) evicted(f *Fault, i int) {
 		c.logEnded(f)
 	default:
 		c.unwitnessed(f, i)
+	}
+}
+
+// replacedAfterLoad explains an expiry after a coordinator move, if the same client ID joined as a new member. A node that is
+// drained or lost can take a broker and a consumer with it.
+func (c *classifier) replacedAfterLoad(f *Fault, i int, witnessed bool) {
+	const replaced = "Its client ID had joined the new coordinator as a new member. "
+	// Only Java and franz-go give a join reason.
+	switch reason := c.reasons[f.Successor]; {
+	case !witnessed && reason != "" && !survivedBy(reason):
+		f.conclude(replaced+"This library keeps its member ID during a move, so it probably restarted.", FaultRestart, FaultCoordinator)
+	case !witnessed && !c.together(i):
+		f.conclude(replaced+"It had either restarted or lost its member ID during the move.", FaultCoordinator, FaultRestart)
+	default:
+		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
 	}
 }
 
@@ -176,7 +192,12 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	if f.Successor != "" && reason == "" && c.static(f.Member) && !slices.Contains(f.Kinds, FaultSlow) && f.Until > f.At {
 		f.Also = []FaultKind{FaultSlow} // a static member stops its heartbeats at a poll timeout
 	}
-	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && (c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats) && !c.static(f.Member)
+	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && c.mayStopInHandler(f)
+}
+
+// mayStopInHandler reports whether a member's library may send no heartbeats during a slow handler.
+func (c *classifier) mayStopInHandler(f *Fault) bool {
+	return (c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats) && !c.static(f.Member)
 }
 
 // followsTopicChange reports whether several members missed a rebalance that a Java consumer began because its topics changed.

@@ -37,11 +37,27 @@ func (c *classifier) noteTurnovers(all []Fault, changes []change, members int) {
 	for _, steps := range inSeries(all, departed) {
 		expiries := slices.DeleteFunc(slices.Clone(steps), func(f *Fault) bool { return !c.mayHaveBeenKilled(f) && !c.mayBeThread(f) })
 		someKilled := len(expiries) >= 2 && slices.ContainsFunc(expiries, c.mayHaveBeenKilled)
-		if someKilled && len(steps) >= members && inTurn(steps, replacements(steps, joined)) {
+		joins := replacements(steps, joined)
+		deployed := someKilled && inTurn(steps, joins) || len(expiries) > 0 && c.amongShutdowns(steps, joins)
+		if deployed && len(steps) >= members {
 			concludeTurnover(expiries, len(steps))
 			concludeShutdowns(steps, expiries[len(expiries)-1].At)
 		}
 	}
+}
+
+// amongShutdowns reports whether some members expired for good while the others shut down, and all were replaced. Those shutdowns
+// show a deployment whatever its pace.
+func (c *classifier) amongShutdowns(steps []*Fault, joins []logs.Instant) bool {
+	shutDown := func(f *Fault) bool { return f.Symptom == SymptomLeft && f.Kinds[0] == FaultDeployment }
+	unexplained := func(f *Fault) bool {
+		if f.Symptom == SymptomLeft {
+			return !slices.Contains(f.Kinds, FaultDeployment)
+		}
+		returned := f.Successor != "" && !f.UsesConsumerProtocol() // under that protocol, a successor is a guess
+		return returned || !c.mayHaveBeenKilled(f)
+	}
+	return len(joins) == len(steps) && slices.ContainsFunc(steps, shutDown) && !slices.ContainsFunc(steps, unexplained)
 }
 
 func concludeTurnover(expiries []*Fault, replaced int) {
@@ -55,11 +71,18 @@ func concludeTurnover(expiries []*Fault, replaced int) {
 			}
 			f.Evidence = fmt.Sprintf("%d members were replaced in turn, and %d expired without LeaveGroup.", replaced, len(expiries))
 			why := "Probably a deployment ended them before they closed."
+			if len(expiries) == 1 {
+				why = "Probably a deployment ended it before it closed."
+			}
 			if f.behaviour().StaysOnClose {
 				why = "It was probably a deployment: Streams does not leave on close."
 			}
+			also := []FaultKind{FaultCrash, FaultNetwork, FaultPause}
+			if len(expiries) == 1 && !f.UsesConsumerProtocol() { // only one pod was slow to close, so it may have hung
+				also = slices.Insert(also, 0, FaultSlow)
+			}
 			f.conclude(why+" OOM kills and failed liveness probes look alike.", FaultRestart)
-			f.Detail, f.Handler, f.Also = DetailStays, false, []FaultKind{FaultCrash, FaultNetwork, FaultPause}
+			f.Detail, f.Handler, f.Also = DetailStays, false, also
 		}
 	}
 }

@@ -145,7 +145,7 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		busy := diagnosis.BusyInLoop(g, &worst)
 		first, rest, _ := strings.Cut(worst.Evidence, ". ") // a full screen omits the last sentences
 		switch onlySlow := slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}); {
-		case len(all) == 0 && worst.Detail == incident.DetailStays && diagnosis.ClosesConsumers(g):
+		case len(all) == 0 && worst.Detail == incident.DetailStays && diagnosis.ClosesConsumers(g, &same[0]):
 			worst.Detail = faultdetail.ClosedLate
 		case busy != "":
 			worst.Detail, worst.Evidence = faultdetail.BusyLoop, worst.Evidence+" "+busy

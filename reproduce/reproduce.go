@@ -162,7 +162,8 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		if sizeChange.Detail == incident.DetailAutoscaled && r.Batch == 0 && (likelySlow || slices.ContainsFunc(drafts, (*draft).assumesSlow)) {
 			r.Fixes = slices.DeleteFunc(r.Fixes, func(f Fix) bool { return f.ID == string(answer.Cooperative) })
 		}
-		if diagnosis.ClosesConsumers(g) { // the process hung or was killed, so the fixes for a routine restart miss the cause
+		// The process hung or was killed, so the fixes for a routine restart miss the cause.
+		if worst := chosen.story.ranked; len(worst) > 0 && diagnosis.ClosesConsumers(g, &worst[0][0]) {
 			r.Fixes = slices.DeleteFunc(r.Fixes, func(f Fix) bool { return f.ID == string(answer.CloseOnExit) || f.ID == string(answer.Static) })
 		}
 	}

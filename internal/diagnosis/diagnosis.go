@@ -196,11 +196,10 @@ func BeyondDeployment(in *finding.Incident) (text string, restarts bool) {
 	return "", false
 }
 
-// ClosesConsumers reports whether the worst fault is an exit without LeaveGroup, while other members did leave. The
+// ClosesConsumers reports whether a fault is an exit without LeaveGroup, while other members did leave. The
 // application then closes its consumers already.
-func ClosesConsumers(g *incident.Group) bool {
-	d := newDiagnoser(g, incident.Options{})
-	return len(d.faults) > 0 && d.failedToLeave(&d.faults[0][0])
+func ClosesConsumers(g *incident.Group, f *incident.Fault) bool {
+	return newDiagnoser(g, incident.Options{}).failedToLeave(f)
 }
 
 // MovesHarmless reports whether the coordinator's moves were too brief to disturb the group, or left it intact during another problem.
