@@ -98,7 +98,9 @@ func (s *Search) warnOfLocalState() {
 	if a.OnlyErrors { // the search would end those errors at any cost
 		instead = "keep the IDs. " + answer.Describe(answer.ClientNamed(""), answer.RetryUnreleased)[0].Change + "."
 	}
-	s.report.Warnings = append(s.report.Warnings, "Each restart then moves partitions. If consumers load state for them, "+instead)
+	// A full screen keeps only the first sentence.
+	const cost = "Each restart then moves partitions, which is costly with local state. "
+	s.report.Warnings = append(s.report.Warnings, cost+"If consumers load state for them, "+instead)
 }
 
 // noteAlternative says that a fix which keeps the instance IDs and a recommendation which removes them exclude each other.

@@ -163,6 +163,7 @@ func TestWrongAnswersBreakTheLaws(t *testing.T) {
 		{"5 analyze states another cause", "analyze", `(?s)"cause": "[a-z-]+",(\s*"sentence": "[^\n]*\s*"candidates": )\[.*?\]`, `"cause": "duplicate-instance",$1[]`},
 		{"5 analyze omits the cause of reproduce", "reproduce", `"(crash|restart|pause|network)"`, `"duplicate-instance"`},
 		{"5 quiet hours hide the fault", "late", `"verdict": "[a-z-]+"`, `"verdict": "no-problem-found"`},
+		{"5 reproduce infers a wrong timeout", "reproduce", `("session.timeout.ms",\s*"value": )"\d+",(\s*"origin": )"\w+"`, `$1"1000",$2"derived"`},
 		{"5 reproduce omits the cause", "reproduce", `"(crash|restart)"`, `"pause"`},
 	}) {
 		t.Run(c.kind, func(t *testing.T) {
