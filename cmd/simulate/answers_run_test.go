@@ -251,7 +251,8 @@ func (c *answerCase) optionHelps() {
 		if !strings.Contains(c.page, change) {
 			c.broke("3 option is not printed", "%s", change)
 		}
-		if key := clientKey.FindStringSubmatch(change); key != nil && !client.Has(key[1]) {
+		ofGroup := strings.Contains(change, ".config.consumer.") // the brokers keep that, whatever the client
+		if key := clientKey.FindStringSubmatch(change); key != nil && !ofGroup && !client.Has(key[1]) {
 			c.broke("3 option sets a key of another client", "%s", change)
 		}
 	}
