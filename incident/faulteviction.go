@@ -85,6 +85,8 @@ func (c *classifier) replacedAfterLoad(f *Fault, i int, witnessed bool) {
 	switch reason := c.reasons[f.Successor]; {
 	case !witnessed && reason != "" && !survivedBy(reason):
 		f.conclude(replaced+"This library keeps its member ID during a move, so it probably restarted.", FaultRestart, FaultCoordinator)
+	case !witnessed && c.leftBeforeLoad() && !c.together(i):
+		f.conclude(replaced+"Other members left just before the move, so it probably restarted too.", FaultRestart, FaultCoordinator)
 	case !witnessed && !c.together(i):
 		f.conclude(replaced+"It had either restarted or lost its member ID during the move.", FaultCoordinator, FaultRestart)
 	default:

@@ -153,7 +153,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"a fix that ends the evictions comes first", `client = "sarama"`, `{ at = "1m", do = "pause", who = "app-2", for = "14s", every = "2m", times = 4 }`,
-			"reproduce", `A\) longer session timeout.*pause: [^:]* or A \(trade-off\)`,
+			"reproduce", `A\) longer session, 1m30s.*pause: [^:]* or A \(trade-off\)`,
 		},
 		{"a probe that ends short pauses", "pod.liveness = {}", strings.Replace(longPause, "50s", "33s", 1), "run", `failureThreshold 6 .*helps Try A`},
 		{"a pause of minutes should fail over", "", `{ at = "2m", do = "pause", who = "app-1", for = "4m" }`, "run", `Fix Shorten the pauses \([^)]*\)\. Without`},
@@ -265,7 +265,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{
 			"a deployment does not explain a long wait", `client = "kafka-python"`,
 			`{ at = "1m", do = "stall", who = "app-2", for = "7m" }, { at = "2m", do = "scale", who = "app", to = 5 }`,
-			"reproduce", `cooperative-sticky[ \d.]+helps`,
+			"reproduce", `cooperative-sticky, if eager[ \d.]+helps`,
 		},
 		{
 			"waits that adjoin are one outage", "static = true\npod = {}\nboot = \"20s\"\nconfig.session.timeout.ms = 180000", rollout,

@@ -99,7 +99,7 @@ func TestReproduceOffersNoSessionTimeoutThatTheAbsenceOutlasts(t *testing.T) {
 				eventAt("18m", "pause", `who = "app-4"`, `for = "60s"`))
 
 		screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
-		if wantAll(t, screen, "Cause app-2 was evicted", "longer session timeout"); strings.Contains(screen, "swap), or A") != offered {
+		if wantAll(t, screen, "Cause app-2 was evicted", "longer session"); strings.Contains(screen, "swap), or A") != offered {
 			t.Errorf("after an absence of %s, want a longer session offered for a pause: %t, in\n%s", first, offered, screen)
 		}
 	}

@@ -168,7 +168,7 @@ per-record = "30ms"
 pod.kind = "deployment"`, eventAt("2m", "partitions", `topic = "t"`, "count = 12")+
 		eventAt("12m", "kill", `who = "app-3"`, `every = "70s"`, "times = 4"))
 
-	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "A) longer session timeout (45s) not tested", "CAN HARM")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "A) longer session, 45s not tested", "CAN HARM")
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Set fromBeginning: true")
 }
 

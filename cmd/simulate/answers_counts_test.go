@@ -84,7 +84,7 @@ func TestReproduceKeepsAFewUnlikeFaultsApart(t *testing.T) {
 	if _, scenario := reproduced(t); strings.Contains(scenario, "any(") || !strings.Contains(scenario, `who = "app-5"`) {
 		t.Errorf("want an event for each logged member in\n%s", scenario)
 	}
-	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "may differ. As for app-5, the same client ID rejoined", "longer session timeout")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "may differ. As for app-5, the same client ID rejoined", "longer session")
 }
 
 func TestAProbeRestartsAPodOnceForAllItsThreads(t *testing.T) {

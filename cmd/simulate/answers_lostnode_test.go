@@ -77,7 +77,7 @@ func TestALongerSessionIsNoAdviceForARestartBesideAHang(t *testing.T) {
 		eventAt("5m", "stall", `who = "app-2"`, `for = "4m"`)+
 			eventAt("18m", "restart", `who = ["app-4", "app-5"]`, "graceful = false", `down = "3m"`))
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
-	longer := regexp.MustCompile(`([A-E])\) longer session timeout`).FindStringSubmatch(screen)
+	longer := regexp.MustCompile(`([A-E])\) longer session`).FindStringSubmatch(screen)
 	advice := regexp.MustCompile(`restart count\. If so, [^.]*`).FindString(screen)
 	if longer == nil || advice == "" || strings.Contains(advice, "or "+longer[1]) {
 		t.Errorf("the advice for a restart is %q in\n%s", advice, screen)

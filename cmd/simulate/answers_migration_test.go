@@ -52,7 +52,7 @@ func TestReproduceCreditsNoAssignorWithTheWorkOfKilledPods(t *testing.T) {
 
 	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
 
-	wantAll(t, screen, "shorter session timeout", "undecided", "what blocks the poll loop")
+	wantAll(t, screen, "shorter session", "undecided", "what blocks the poll loop")
 	wantNone(t, screen, "cooperative", "helps")
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "app-6 stopped polling from 5m00s. app-6 exited at")
 }

@@ -19,7 +19,7 @@ func TestLongerSessionIsNoFixForADeadStaticMember(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLog(t, halfAnHour, "count = 4\nstatic = true\nconfig.session.timeout.ms = 240000",
 		eventAt("5m", "restart", `who = "app-2"`, "graceful = false", `down = "6m"`))
-	wantAll(t, flatOutput("reproduce", "server.log", "-o", "out.toml"), "B) shorter session timeout", "lost node), or B")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "out.toml"), "B) shorter session", "lost node), or B")
 }
 
 func TestPodsKilledInTheirCallbackNeedNoFullStop(t *testing.T) {

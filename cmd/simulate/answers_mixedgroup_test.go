@@ -92,7 +92,7 @@ func TestAShorterSessionForStaticMembersNamesTheirState(t *testing.T) {
 	}
 	saveLog(t, underLoad(30), fleetOf("streams", 6, "10s", true)+"\npod.kind = \"statefulset\"", drains)
 
-	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "shorter session timeout", "if partitions have no state")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "shorter session", "if partitions have no state")
 }
 
 func TestARollbackToTheClassicProtocolDoesNotClearTheTimeBefore(t *testing.T) {

@@ -98,7 +98,7 @@ func TestReproduceDoesNotPraiseAShorterSessionForSlowStaticRestarts(t *testing.T
 	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
 
 	wantAll(t, screen, "restart static members well within")
-	if regexp.MustCompile(`(session.timeout.ms=\d+s|shorter session timeout)[ \d./<]+helps`).MatchString(screen) {
+	if regexp.MustCompile(`(session.timeout.ms=\d+s|shorter session( timeout|, \w+))[ \d./<]+helps`).MatchString(screen) {
 		t.Error(screen)
 	}
 }

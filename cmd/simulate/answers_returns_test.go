@@ -70,7 +70,7 @@ func TestAPauseDoesNotDecideTheAdviceForStaleMembers(t *testing.T) {
 		rolloutOf("deployment")+eventAt("22m", "pause", `who = "any(app)"`, `for = "150s"`))
 	wantAll(t, flatOutput("tune", "app.toml", "-q"), "keep the instance IDs stable, or apply the change below")
 	screen := flatOutput("reproduce", "server.log", "-o", "r.toml", "--verbose")
-	if !regexp.MustCompile(`longer session timeout \S+ \S+ HARMFUL`).MatchString(screen) {
+	if !regexp.MustCompile(`longer session, 5m \S+ \S+ HARMFUL`).MatchString(screen) {
 		t.Errorf("a longer session timeout is not rated harmful in\n%s", screen)
 	}
 	wantNone(t, screen, "the logs have 6 such events")

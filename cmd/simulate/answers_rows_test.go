@@ -14,8 +14,8 @@ import (
 // The verdict on a timeout holds only for the tested value, and only the fix to try has a note that gives it.
 func TestEveryRowOfATimeoutGivesItsValue(t *testing.T) {
 	t.Chdir(t.TempDir())
-	row := regexp.MustCompile(`(?m)^([A-Z])\) (?:longer|shorter) (?:session timeout|poll interval).*(?:\n   \S.*)?`)
-	value, withValue := regexp.MustCompile(`\((\d+[hms])+\)`), 0
+	row := regexp.MustCompile(`(?m)^([A-Z])\) (?:longer|shorter) (?:session|poll interval).*(?:\n   \S.*)?`)
+	value, withValue := regexp.MustCompile(`,\s(?s:.*)\b(\d+[hms])+\b`), 0
 	for seed := range uint64(testenv.Scale(6, 60)) {
 		planted := drawn.Plant(seed + 1)
 		save(t, "app.toml", planted.Text())

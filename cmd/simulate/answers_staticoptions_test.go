@@ -26,5 +26,5 @@ func TestAStaticRestartIsTestedWithBothSessionTimeouts(t *testing.T) {
 
 	wantAll(t, flatOutput("run", "app.toml"), ") session.timeout.ms=20s", ") session.timeout.ms=2m")
 	assumed := screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--assume", "restart", "--verbose")
-	wantAll(t, assumed, ") longer session timeout", ") shorter session timeout", "costly with local state")
+	wantAll(t, assumed, ") longer session", ") shorter session", "costly with local state")
 }

@@ -89,7 +89,7 @@ func TestAShortWaitIsNoRivalOfACrashLoop(t *testing.T) {
 	crashes := eventAt("8m", "kill", `who = "app-3"`, `every = "4m"`, "times = 5")
 	saveLog(t, halfHour, fleetOf("java", 5, "20s", false)+"\npod = {}", wait+crashes)
 	screen := flatOutput("reproduce", "server.log", "-o", "r.toml")
-	wantAll(t, screen, "crash loop", "shorter session timeout")
+	wantAll(t, screen, "crash loop", "shorter session")
 	wantNone(t, screen, "If slow", "network loss")
 }
 

@@ -311,7 +311,7 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 			afterStartup, "analyze", `This looks like a scale-up`,
 		},
 		{"members that expire together", zone, phasesOnly, "analyze", `^EVICTION: app lost 3 members \(.*confirm it network loss`},
-		{"their return in reproduce", zone, phasesOnly, "reproduce", `^REPRODUCED: network loss.*longer session timeout.*or the handler`},
+		{"their return in reproduce", zone, phasesOnly, "reproduce", `^REPRODUCED: network loss.*longer session.*or the handler`},
 		{
 			"a crash loop without its evictions", event(`do = "crash-loop", who = "app-2", up = "70s", down = "20s", until = "12m"`),
 			grep("Preparing to rebalance"), "analyze", `app-2 joined with a new member ID.*filtered.*confirm it crash loop`,
@@ -435,7 +435,7 @@ config = { session.timeout.ms = 90000, rebalance.timeout.ms = 300000 }`,
 			"no follow-up of a prevented eviction", `topic = [{ name = "t", partitions = 16, rate = "200/s" }]
 fleet = [{ name = "app", client = "streams", topics = ["t"], count = 4, per-record = "3ms", start.every = "370ms" }]
 event = [{ at = "10m15s", do = "pause", who = "app-3", for = "70s" }]`,
-			strings.Clone, "reproduce", `A\) longer session timeout [\d./]+ [\d.]+/0/1 .*or A \(trade-off\)`,
+			strings.Clone, "reproduce", `A\) longer session, 2m [\d./]+ [\d.]+/0/1 .*or A \(trade-off\)`,
 		},
 		{"a blocked call", hangInScaleUp, strings.Clone, "reproduce", `Check .* blocked call.* A\) cooperative-sticky.*Try A.*Next: .*cooperative-sticky$`},
 		{

@@ -266,7 +266,7 @@ func TestTheTasksOfALostWorkerWaitForTheRebalanceDelay(t *testing.T) {
 			fleetOf("connect", 3, "0s", false), "[[fleet]]\nname = \"sink\"\ntasks-of = \"t\"\ntopics = [\"orders\"]\n"+event)
 		for _, command := range [][]string{{"analyze", "server.log"}, {"reproduce", "server.log", "-o", t.TempDir() + "/incident.toml"}} {
 			page := screenOf(t, command...)
-			if !strings.Contains(page, "Fix Lower scheduled.rebalance.max.delay.ms") || strings.Contains(page, "longer session timeout") {
+			if !strings.Contains(page, "Fix Lower scheduled.rebalance.max.delay.ms") || strings.Contains(page, ") longer session") {
 				t.Errorf("%s%s", event, page)
 			}
 		}

@@ -107,7 +107,7 @@ func TestClosingIsNoFixForACrash(t *testing.T) {
 		t.Error(page)
 	}
 	// The new member is the old process if that survived, so a longer session timeout spares it.
-	if !regexp.MustCompile(`longer session timeout \(2m\)( [\d.]+/0/2){2} [\d.]+/0/1 `).MatchString(page) {
+	if !regexp.MustCompile(`longer session, 2m( [\d.]+/0/2){2} [\d.]+/0/1 `).MatchString(page) {
 		t.Error(page)
 	}
 	// Java keeps its member ID, so there the new member is another process.

@@ -71,7 +71,7 @@ func TestKillsInLongBatchesDoNotProveALongSession(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"14/s\" }]",
 		"count = 4\nper-record = \"200ms\"\nboot = \"10s\"\npod.liveness.poll-within = \"30s\"", eventAt("5m", "stall", `who = "app"`, `for = "3m"`))
-	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "Inferred: client=java. ", "shorter session timeout")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "Inferred: client=java. ", "shorter session")
 }
 
 // The hypothesis of slow processing needs librdkafka here, whose scenario has batches where the others have a callback.

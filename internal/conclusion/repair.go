@@ -59,7 +59,8 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash unless it keeps repeating.
 	staysOnClose := tested(r, answer.LeaveOnClose) && firstDetail(r) != faultdetail.Loop
 	exitsAsPlanned := hasDetail(r, incident.DetailStays) || hasDetail(r, faultdetail.Scheduled) || filtered && r.Assumed == fault
-	if fault == incident.FaultRestart && staysOnClose && !exitsAsPlanned && firstCauseDecided(r) && headlineFault(r) == fault {
+	unexplainedExit := !exitsAsPlanned && !r.ClientView && firstCauseDecided(r) && headlineFault(r) == fault
+	if fault == incident.FaultRestart && staysOnClose && unexplainedExit {
 		return "unless the restart was planned, " + answer.Clause(clientOf(r), id)
 	}
 	if !known || fault == incident.FaultRestart && staysOnClose {

@@ -55,7 +55,8 @@ func rowTitle(r *reproduce.Reproduction, f *reproduce.Fix, isToTry, advised bool
 	case id == answer.RaisePoll && f.Guess == "" && several && keyUnknown:
 		return strings.Replace(f.Title, "max.poll.interval.ms=", "rebalance timeout ", 1)
 	case changesTimeout && f.Guess != "" && !isToTry: // another value can have the opposite effect
-		return name(f) + " (" + duration.FindString(f.Title) + ")"
+		brief := strings.TrimSuffix(name(f), " timeout") // a title that wraps would take a line from the advice
+		return brief + ", " + duration.FindString(f.Title)
 	case id == answer.Static && !advised && f.Effect == reproduce.Helps && !several && !strings.Contains(f.Title, ","):
 		return f.Title + ", if IDs stay"
 	case id == answer.Dynamic && needsClose(r, *f) && detail == faultdetail.Loop:
