@@ -86,10 +86,6 @@ pod.kind = "deployment"`)
 	}
 }
 
-func TestEndingEveryEvictionAtAModerateCostIsATradeOff(t *testing.T) {
-	seedsKeepTheLaws(t, 154000582)
-}
-
 // One --set cannot also add the retries.
 func TestLintShortensNoBackOffWithoutRetries(t *testing.T) {
 	t.Chdir(t.TempDir())

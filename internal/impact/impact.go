@@ -424,7 +424,7 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 	// Far more downtime without the restarts means that they ended a hang.
 	sparesPods := trend(Probed) < 0 && down.After < 1.5*down.Before+Downtime(partitions).Noise
 	// Rebalances then wait for the members that they used to evict.
-	endsEvictions := evictions < 0 && shift(HealthyEvictions).After == 0 && down.After < 1.5*down.Before
+	endsEvictionLoop := evictions < 0 && shift(HealthyEvictions).After == 0 && halvesRebalances && down.After < 1.5*down.Before
 	switch {
 	case failures > 0 || evictions > 0 || progress < 0 || trend(Loss) > 0 || Overloads(shift):
 		return answer.Harmful
@@ -435,7 +435,7 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 	case trend(Probed) < 0 && lag < 0: // the downtime is that of the members that can now join
 		return answer.Helps
 	case downtime > 0 && (failures < 0 || lag < 0 || paysForACrash || sparesPods || wait <= 0 && (evictions < 0 || halvesRebalances)),
-		downtime > 0 && endsEvictions:
+		downtime > 0 && endsEvictionLoop:
 		return answer.TradeOff
 	case downtime > 0:
 		return answer.Harmful
