@@ -257,10 +257,7 @@ func (o *outage) span() (since, until logs.Instant) {
 func noteFailedWrites(all []Fault, latest *outage) {
 	for i := range all {
 		f := &all[i]
-		from, to := f.At, f.Until
-		if f.Symptom == SymptomNotRejoined {
-			from, to = f.At.Add(-f.blocked), f.At
-		}
+		from, to := f.wait()
 		for o := latest; o != nil; o = o.earlier {
 			exitedSilently := f.evicted() && slices.Equal(f.Kinds, []FaultKind{FaultRestart}) &&
 				(f.Detail == NoDetail || f.Detail == DetailStays)
@@ -302,6 +299,14 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			}
 		}
 	}
+}
+
+// wait returns when a rebalance began and ceased to wait for a member that rejoined late, or not at all.
+func (f *Fault) wait() (from, to logs.Instant) {
+	if f.Symptom == SymptomNotRejoined {
+		return f.At.Add(-f.blocked), f.At
+	}
+	return f.At, f.Until
 }
 
 // firstSign returns when a fault first showed. A replacement can join a whole timeout before the old member is evicted.

@@ -43,14 +43,12 @@ func (g *group) noteFailedWritesOfBroker(all []Fault, fold *Fold) {
 	})
 	for i := range all {
 		f := &all[i]
-		from, to := f.At, f.Until
-		if f.Symptom == SymptomNotRejoined {
-			from, to = f.At.Add(-f.blocked), f.At
-		} else if f.Symptom != SymptomLateJoin || f.ordinaryWait() {
+		from, to := f.wait()
+		waited := f.Symptom == SymptomNotRejoined || f.Symptom == SymptomLateJoin && !f.ordinaryWait()
+		if !waited || from == logs.NoTime || len(f.Kinds) < 2 || f.Detail != NoDetail {
 			continue
 		}
-		n := slices.IndexFunc(failures, func(m Move) bool { return from < m.At && m.At <= to })
-		if n >= 0 && from != logs.NoTime && len(f.Kinds) > 1 && f.Detail == NoDetail {
+		if n := slices.IndexFunc(failures, func(m Move) bool { return from < m.At && m.At <= to }); n >= 0 {
 			f.Detail, f.Decisive = faultdetail.SlowWrites, failures[n].Line
 			f.Evidence += " Meanwhile the coordinator's broker failed to write to __consumer_offsets." + faultdetail.RuleOutCommits
 		}

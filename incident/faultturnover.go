@@ -36,10 +36,11 @@ func (c *classifier) noteTurnovers(all []Fault, changes []change, members int) {
 	departed := func(f *Fault) bool { return f.evicted() || f.Symptom == SymptomLeft }
 	for _, steps := range inSeries(all, departed) {
 		expiries := slices.DeleteFunc(slices.Clone(steps), func(f *Fault) bool { return !c.mayHaveBeenKilled(f) && !c.mayBeThread(f) })
+		if len(expiries) == 0 || len(steps) < members {
+			continue
+		}
 		someKilled := len(expiries) >= 2 && slices.ContainsFunc(expiries, c.mayHaveBeenKilled)
-		joins := replacements(steps, joined)
-		deployed := someKilled && inTurn(steps, joins) || len(expiries) > 0 && c.amongShutdowns(steps, joins)
-		if deployed && len(steps) >= members {
+		if joins := replacements(steps, joined); someKilled && inTurn(steps, joins) || c.amongShutdowns(steps, joins) {
 			concludeTurnover(expiries, len(steps))
 			concludeShutdowns(steps, expiries[len(expiries)-1].At)
 		}

@@ -119,8 +119,8 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		return a
 	}
 	best, decided := r.Fixes[0].Effect, len(r.Current) == 1
-	// If the logs cannot decide, finding the fault comes before a fix that only softens its evictions.
 	letsLeave := firstDetail(r) == incident.DetailStays && closesTooSlowly(r) && r.Fixes[0].ID == string(answer.ShortenCallback)
+	// If the logs cannot decide, finding the fault comes before a fix that only softens its evictions.
 	causeOpen := !decided && !slowComesFirst(r) && !deploymentComesFirst(r) && !letsLeave
 	leavesEvictions := causeOpen && slices.ContainsFunc(r.Current, func(now reproduce.Outcome) bool {
 		return slices.ContainsFunc(r.Fixes[0].Outcomes, func(o reproduce.Outcome) bool { return o.Fault == now.Fault && caveat(now, o) != "" })
