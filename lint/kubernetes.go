@@ -66,11 +66,6 @@ func eventNamesReplacedPod(v *view) {
 	}
 }
 
-// scalesDown reports whether an autoscaler can remove pods of a fleet.
-func scalesDown(f *scenario.Fleet) bool {
-	return f.Autoscaler != nil && f.Autoscaler.Min < max(f.Autoscaler.Max, f.Count)
-}
-
 // staticAutoscaled reports static members that an autoscaler can remove.
 func (v *view) staticAutoscaled() {
 	for i := range v.Fleets {
@@ -112,6 +107,7 @@ func (v *view) outlastsGrace() {
 		if revoke > batch {
 			what, work, shorten = "on-revoke", s.plan.OnRevoke, answer.ShortenCallback
 		}
+		needsBacklog := what == aFullBatch
 		if rare(work) <= f.Pod.Grace {
 			what, work = "a batch plus on-revoke", random.Constant(batch+revoke)
 		}
@@ -131,7 +127,7 @@ func (v *view) outlastsGrace() {
 		if shorten == answer.ShortenBatches && liveness.InBatch(f).Restarts(rare(work)) { // each of those restarts would take longer
 			fix = cure{instead: "keep the liveness probe from restarting the pod during that batch first. Then " + fix.instead}
 		}
-		if what == aFullBatch {
+		if needsBacklog {
 			length = "with a backlog, " + length
 			if lower := s.advise(answer.FewerRecords); lower != "" && v.smallerBatchFits(s, f.Pod.Grace-2*revoke) {
 				fix = s.fewerRecords(v.Scenario, lower+", or "+raise)

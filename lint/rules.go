@@ -415,6 +415,17 @@ var groupRules = []Rule{
 		check:   loadAboveCapacity,
 	},
 	{
+		ID: "autoscaler-flaps", Severity: Note,
+		Summary: "an autoscaler can keep adding and removing pods",
+		Why: "Each change of size starts a rebalance. A short stabilization window follows every dip in demand. An autoscaler " +
+			"that follows the lag also scales on a steady load if its minimum cannot carry that load, or if uncommitted " +
+			"records or one rebalance exceed its threshold.",
+		Instead: "Keep the default window of 5 minutes, and set the minimum to what the steady load needs. Set the lag " +
+			"threshold above the records between two commits. Use a scale-up window to ignore the lag of a rebalance.",
+		Sources: []string{"https://kubernetes.io/docs/concepts/workloads/autoscaling/horizontal-pod-autoscale/#flapping"},
+		check:   autoscalerFlaps,
+	},
+	{
 		ID: "initial-delay-zero", Severity: Warning,
 		Summary: "group.initial.rebalance.delay.ms is 0 and several members start",
 		Why: "The delay lets members join an empty group before the first assignment. Without it, the first member gets " +

@@ -150,8 +150,8 @@ func (c Case) faultFixes() []FixID {
 			break
 		}
 		onlyStaleMembers := c.Static && c.SessionExpired && !c.Reverses
-		add(c.ScalesBelowLoad, RaiseMinimum)
 		add(c.LowLagThreshold, RaiseLagThreshold)
+		add(c.ScalesBelowLoad, RaiseMinimum)
 		add(c.ScalesOnOwnLag, DelayScaleUp)
 		add(c.Autoscaled && !onlyStaleMembers, Stabilize)
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)

@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -11,6 +12,9 @@ import (
 	"simulate/sim/assignors"
 	"simulate/sim/scenario"
 )
+
+// DefaultStabilization is the scale-down stabilization window of Kubernetes.
+const DefaultStabilization = 5 * time.Minute
 
 // FollowsLag reports whether an autoscaler sizes the fleet by its lag.
 func FollowsLag(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.Lag > 0 }
@@ -37,8 +41,9 @@ func (x Subject) SteadyReplicas() int {
 	load, threads := SteadyLoad(x.Scenario, f, 1), f.Plan.Consumers()
 	needed := func(load float64) int { return (ConsumersNeeded(load, x.Group.Partitions) + threads - 1) / threads }
 	replicas := needed(headroom * load)
-	// With few partitions per consumer, the last bit of headroom can double the fleet.
-	if lean := needed(leastHeadroom * load); lean > f.Autoscaler.Min && 2*replicas > 3*lean {
+	// With few partitions per consumer, the last bit of headroom can double the fleet, or be out of reach.
+	outOfReach := replicas == 0 || replicas > f.Autoscaler.Max
+	if lean := needed(leastHeadroom * load); lean > f.Autoscaler.Min && (outOfReach || 2*replicas > 3*lean) {
 		replicas = lean
 	}
 	if replicas <= max(1, f.Autoscaler.Min) || replicas > f.Autoscaler.Max {
@@ -51,16 +56,25 @@ func (x Subject) SteadyReplicas() int {
 // if the autoscaler's own is near that or above, if the minimum cannot carry the load, or if each batch is committed.
 func (x Subject) LagThreshold() int {
 	f := x.Fleet()
-	if f == nil || !FollowsLag(f) || !f.Plan.Config.AutoCommit {
+	if f == nil || !FollowsLag(f) || MinimumLoad(x.Scenario, f) >= 1 {
 		return 0
 	}
-	replicas := max(1, f.Autoscaler.Min)
-	if SteadyLoad(x.Scenario, f, replicas*f.Plan.Consumers()) >= 1 {
-		return 0
+	return x.lagThresholdAt(f, max(1, f.Autoscaler.Min))
+}
+
+// MinimumLoad returns the load of the busiest consumer at the autoscaler's minimum, or 0 if SteadyLoad is unknown.
+func MinimumLoad(s *scenario.Scenario, f *scenario.Fleet) float64 {
+	consumers := max(1, f.Autoscaler.Min) * f.Plan.Consumers()
+	if load := SteadyLoad(s, f, consumers); load > 0 {
+		return max(load, BusiestLoad(s, f, consumers))
 	}
+	return 0
+}
+
+func (x Subject) lagThresholdAt(f *scenario.Fleet, replicas int) int {
 	perSecond, _ := Traffic(x.Scenario, x.Group.Name)
 	needed := perSecond * f.Plan.Config.AutoCommitInterval.Seconds() / float64(replicas)
-	if needed < 2*float64(f.Autoscaler.Lag) {
+	if !f.Plan.Config.AutoCommit || needed < 2*float64(f.Autoscaler.Lag) {
 		return 0
 	}
 	digit := math.Pow(10, math.Floor(math.Log10(headroom*needed)))
@@ -87,29 +101,39 @@ func autoscalerKey(key, value, cost string, applies func(*scenario.Fleet) bool) 
 func isAutoscaled(f *scenario.Fleet) bool { return f.Autoscaler != nil }
 
 func (z *sizer) raiseMinimum() Proposal {
-	replicas, cost := z.Subject.SteadyReplicas(), "That costs more replicas. Size it for your usual load."
-	if a := z.fleet.Autoscaler; a != nil && replicas == a.Max {
-		cost = "That is the maximum, so it turns autoscaling off."
+	replicas := z.Subject.SteadyReplicas()
+	if replicas == 0 {
+		return Proposal{}
 	}
-	p := autoscalerKey("min", strconv.Itoa(replicas), cost, isAutoscaled)
+	p := autoscalerKey("min", strconv.Itoa(replicas), "That costs more replicas. Size it for your usual load.", isAutoscaled)
+	if replicas == z.fleet.Autoscaler.Max {
+		p.Cost = "That is the maximum, so it turns autoscaling off."
+		return p
+	}
+	// With a threshold below the uncommitted records, the autoscaler would leave the new minimum at once.
+	threshold := z.Subject.lagThresholdAt(z.fleet, replicas)
+	if threshold > 0 {
+		p.Title += ", lag=" + strconv.Itoa(threshold)
+		p.changes = both(p.changes, fleetKey("autoscaler.lag", strconv.Itoa(threshold), FollowsLag))
+	}
 	// A scenario without a deployment has no rebalance left that would show this.
-	if z.Subject.callbacksDouble(z.fleet, replicas) {
+	if z.Subject.callbacksDouble(z.fleet, replicas, cmp.Or(threshold, z.fleet.Autoscaler.Lag)) {
 		p.Undecided = "The callbacks of one rebalance build enough lag to start the scaling again, as in any deployment."
 	}
 	return p
 }
 
 // callbacksDouble reports whether the lag from the callbacks of one eager rebalance makes an autoscaler double some replicas.
-func (x Subject) callbacksDouble(f *scenario.Fleet, replicas int) bool {
+func (x Subject) callbacksDouble(f *scenario.Fleet, replicas, threshold int) bool {
 	perSecond, _ := Traffic(x.Scenario, x.Group.Name)
 	stopsAll := !f.Plan.Config.ConsumerProtocol && !assignors.Cooperative(f.Plan.Config.Assignors)
 	lag := perSecond * CallbackTime(f).Seconds()
-	return FollowsLag(f) && stopsAll && replicas < f.Autoscaler.Max && lag > float64(2*f.Autoscaler.Lag*replicas)
+	return FollowsLag(f) && stopsAll && replicas < f.Autoscaler.Max && lag > float64(2*threshold*replicas)
 }
 
-// scaleUpWindow returns a time in which the autoscaler's minimum works off the lag of a restart, which takes two rebalances.
+// ScaleUpWindow returns a time in which the autoscaler's minimum works off the lag of a restart, which takes two rebalances.
 // It returns 0 if that lag adds few replicas, if the minimum catches up too slowly, or if the autoscaler waits that long already.
-func (x Subject) scaleUpWindow() time.Duration {
+func (x Subject) ScaleUpWindow() time.Duration {
 	const shortest, longest = time.Minute, 5 * time.Minute
 	f := x.Fleet()
 	if f == nil || f.Autoscaler == nil {
@@ -117,7 +141,7 @@ func (x Subject) scaleUpWindow() time.Duration {
 	}
 	replicas := max(1, f.Autoscaler.Min)
 	spare := 1 - SteadyLoad(x.Scenario, f, replicas*f.Plan.Consumers())
-	if !x.callbacksDouble(f, replicas) || 2*CallbackTime(f).Seconds() > spare*longest.Seconds() {
+	if !x.callbacksDouble(f, replicas, f.Autoscaler.Lag) || 2*CallbackTime(f).Seconds() > spare*longest.Seconds() {
 		return 0
 	}
 	window := answer.RoundUp(max(shortest, time.Duration(2*float64(CallbackTime(f))/spare)))
@@ -132,7 +156,7 @@ func (z *sizer) stabilize() Proposal {
 		return Proposal{}
 	}
 	now := z.fleet.Autoscaler.Stabilization
-	window := max(5*time.Minute, answer.RoundUp(max(2*now, now+z.Subject.longestDip())))
+	window := max(DefaultStabilization, answer.RoundUp(max(2*now, now+z.Subject.longestDip())))
 	return autoscalerKey("stabilization", Span(window), "Spare pods then run for longer.", isAutoscaled)
 }
 

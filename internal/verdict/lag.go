@@ -62,7 +62,7 @@ func (g *group) overloaded() *answer.Finding {
 		f.Cause = append(f.Cause, fmt.Sprintf("The fixed time of each poll or commit is %.0f%% of the work.", 100*fixed))
 	}
 	if a := g.fleets[0].Autoscaler; a != nil && !remedy.FollowsLag(g.fleets[0]) && a.Max*plan.Consumers() > g.consumers() {
-		f.Cause = append(f.Cause, fmt.Sprintf("The autoscaler allows %d pods, but in this scenario the load does not make it add any.", a.Max))
+		f.Cause = append(f.Cause, fmt.Sprintf("The autoscaler allows %d pods, but in this scenario it follows the scripted demand, not the load.", a.Max))
 	}
 	return g.withAutoscaler(g.withCapacity(f))
 }
@@ -113,6 +113,17 @@ func (g *group) withAutoscaler(f *answer.Finding) *answer.Finding {
 	return f
 }
 
+// withToleratedLag adds to a finding about a backlog that the autoscaler needs it to keep enough pods.
+func (g *group) withToleratedLag(f *answer.Finding) *answer.Finding {
+	if g.subject(nil).SteadyReplicas() == 0 || remedy.MinimumLoad(g.report.Input, g.fleets[0]) < 1 {
+		return f
+	}
+	f.Cause = append(f.Cause, fmt.Sprintf("The autoscaler's minimum cannot carry the load, and it runs one pod per %s records of lag.",
+		textfmt.Count(int64(g.fleets[0].Autoscaler.Lag))))
+	f.Fixes = g.fixes(nil, answer.RaiseMinimum)
+	return f
+}
+
 func (g *group) growing() *answer.Finding {
 	t, lag, relief := &g.Records.Trend, textfmt.Count(g.Records.Lag), answer.AddConsumers
 	if g.report.Input != nil {
@@ -156,10 +167,10 @@ func (g *group) lagging() *answer.Finding {
 	case isPlaceholder(r.Lag):
 	case float64(r.Lag) > max(float64(g.Partitions), longBacklog*r.Trend.Arrival):
 		brief := textfmt.Count(r.Lag) + " records behind at the end"
-		return g.withImbalance(&answer.Finding{
+		return g.withToleratedLag(g.withImbalance(&answer.Finding{
 			Level: answer.Warn, Title: "BACKLOG", Summary: g.name + " is " + brief, Brief: brief, Fixes: g.fixes(nil, answer.AddConsumers),
 			Cause: []string{fmt.Sprintf("Lag peaked at %s records at %s. Records arrive at %s.", textfmt.Count(r.MaxLag), at(r.MaxAt), rate(r.Trend.Arrival))},
-		})
+		}))
 	}
 	for _, f := range g.fleets {
 		if doubt := remedy.HiddenOverload(g.report.Input, f); doubt != "" {
