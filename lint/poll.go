@@ -237,7 +237,8 @@ func pollIntervalUnlimited(v *view) {
 // slowest is the longest time for which an application may not poll: in a batch, a callback, or for an event.
 func (v *view) slowest(s setup) time.Duration {
 	_, batch := v.fullBatch(s)
-	most := max(rare(batch), rare(s.plan.OnRevoke), rare(s.plan.OnAssign))
+	revoke, assign := remedy.Callbacks(s.plan)
+	most := max(rare(batch), rare(revoke), rare(assign))
 	for i := range v.Events {
 		e := &v.Events[i]
 		if (e.Do == scenario.Stall || e.Do == scenario.SlowRevoke) && v.actsOn(e, s.fleet) {

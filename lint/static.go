@@ -317,7 +317,8 @@ func (v *view) outlastsRebalances(away time.Duration, f *scenario.Fleet, steps i
 	var rebalance time.Duration
 	for _, at := range v.groupOf(f).fleets {
 		s := v.setupOf(at)
-		rebalance = max(rebalance, s.plan.Config.HeartbeatInterval+v.slowest(s)+rare(s.plan.OnRevoke)+rare(s.plan.OnAssign))
+		revoke, assign := remedy.Callbacks(s.plan)
+		rebalance = max(rebalance, s.plan.Config.HeartbeatInterval+v.slowest(s)+rare(revoke)+rare(assign))
 	}
 	restoresState := profileOf(&f.Plan).Framework == consumers.Streams
 	return !restoresState && away > time.Duration(2*steps)*rebalance

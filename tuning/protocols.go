@@ -89,7 +89,8 @@ func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
 	base = s.withBrokerLimits(base)
 	c.From = measuredFrom(base, group)
 	c.FreeCallbacks = !slices.ContainsFunc(remedy.Fleets(base, group), func(f *scenario.Fleet) bool {
-		return f.Plan.OnRevoke.Quantile(0.5)+f.Plan.OnAssign.Quantile(0.5) > 0
+		revoke, assign := remedy.Callbacks(&f.Plan)
+		return revoke.Quantile(0.5)+assign.Quantile(0.5) > 0
 	})
 	for _, protocol := range protocols[:2] {
 		row := ProtocolResult{Protocol: protocol}

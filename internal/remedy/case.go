@@ -193,7 +193,7 @@ func (x Subject) Case() answer.Case {
 	if fault.Kind == answer.SlowCallback && worst.Verb == "" { // a scripted callback is nothing to wait for
 		c.GraceExpired = slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Killed })
 	}
-	c.ScalesOnOwnLag = c.Autoscaled && x.scaleUpWindow() > 0
+	c.ScalesOnOwnLag = c.Autoscaled && x.ScaleUpWindow() > 0
 	c.LowLagThreshold, c.Reverses = c.Autoscaled && x.LagThreshold() > 0, c.Autoscaled && x.longestDip() > 0
 	c.OnlyWakes = c.Autoscaled && x.onlyWakes()
 	c.ProbedInBatch = slices.ContainsFunc(fault.Occurrences, (*harm.Occurrence).ProbedInBatch)
@@ -277,7 +277,8 @@ func (x Subject) Case() answer.Case {
 
 // CallbackTime returns how long a member's callbacks take in one rebalance.
 func CallbackTime(f *scenario.Fleet) time.Duration {
-	return f.Plan.OnRevoke.Quantile(Usual) + f.Plan.OnAssign.Quantile(Usual)
+	revoke, assign := Callbacks(&f.Plan)
+	return revoke.Quantile(Usual) + assign.Quantile(Usual)
 }
 
 // usualHeartbeat returns a heartbeat interval that leaves a fleet's session room for an interruption.

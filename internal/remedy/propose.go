@@ -167,7 +167,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return Proposal{Title: "limit callbacks to " + Span(quick), changes: both(limitEvents(quick, scenario.SlowRevoke),
 			eachFleet(func(f *scenario.Fleet) []scenario.Change {
 				key := "fleet." + f.Name
-				return append(limit(key+".on-revoke", f.Plan.OnRevoke, quick), limit(key+".on-assign", f.Plan.OnAssign, quick)...)
+				revoke, assign := Callbacks(&f.Plan)
+				return append(limit(key+".on-revoke", revoke, quick), limit(key+".on-assign", assign, quick)...)
 			}))}
 	case answer.AwaitJoin:
 		wait := answer.Covering(z.fleet.Plan.Processing.Quantile(Usual)+CallbackTime(z.fleet), c.HeartbeatInterval)
@@ -191,7 +192,7 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.Stabilize:
 		return z.stabilize()
 	case answer.DelayScaleUp:
-		window := z.Subject.scaleUpWindow()
+		window := z.Subject.ScaleUpWindow()
 		p := autoscalerKey("scale-up-stabilization", Span(window), "A real backlog then adds replicas later.", FollowsLag)
 		p.Title = "scale-up window of " + Span(window)
 		return when(window > 0, p)

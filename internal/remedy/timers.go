@@ -309,7 +309,16 @@ func fullWork(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 
 // LongestCallback returns the usual length of a fleet's slower rebalance callback.
 func LongestCallback(f *scenario.Fleet) time.Duration {
-	return max(f.Plan.OnRevoke.Quantile(Usual), f.Plan.OnAssign.Quantile(Usual))
+	revoke, assign := Callbacks(&f.Plan)
+	return max(revoke.Quantile(Usual), assign.Quantile(Usual))
+}
+
+// Callbacks returns the lengths of a plan's rebalance callbacks. They are 0 for a client that has none.
+func Callbacks(p *consumers.Plan) (revoke, assign random.Distribution) {
+	if profile, _ := consumers.FindProfile(p.Client); slices.Contains(profile.Inert, "on-revoke") {
+		return random.Distribution{}, random.Distribution{}
+	}
+	return p.OnRevoke, p.OnAssign
 }
 
 // Mean integrates a distribution's quantiles, which also covers caps. The steps get finer towards the tail, where rare values can

@@ -59,7 +59,8 @@ func steady(of *scenario.Scenario, group string) (s *scenario.Scenario, formed t
 			continue
 		}
 		f.StartAt, f.StartEvery, f.Pauses, f.Autoscaler = 0, 0, nil, nil
-		busy := f.Plan.Processing.Quantile(0.5) + f.Plan.OnAssign.Quantile(0.5) + f.Plan.OnRevoke.Quantile(0.5)
+		revoke, assign := remedy.Callbacks(&f.Plan)
+		busy := f.Plan.Processing.Quantile(0.5) + assign.Quantile(0.5) + revoke.Quantile(0.5)
 		formed = max(formed, joining+f.Plan.Boot.Quantile(remedy.Usual)+s.Broker.InitialRebalanceDelay+polls*busy)
 		s.Fleets = append(s.Fleets, f)
 	}
