@@ -218,7 +218,11 @@ func instanceIDTaken(v *view) {
 			if v.IsDeployment(f) { // its pod names change in every rollout
 				c = toDynamic(f, c.instead+", or %s")
 			}
-			v.report(fleetKey(i, "instance-ids"), c, "all replicas have the same group.instance.id, so the pods fence each other")
+			result := "the pods fence each other"
+			if f.Plan.Config.ConsumerProtocol {
+				result = "the coordinator refuses all but one with UNRELEASED_INSTANCE_ID"
+			}
+			v.report(fleetKey(i, "instance-ids"), c, "all replicas have the same group.instance.id, so %s", result)
 		}
 	}
 	for i := range v.Events {
