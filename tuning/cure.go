@@ -448,7 +448,15 @@ func (s *Search) checks(c *candidate) []safety.Check {
 type objection struct {
 	reason string        // "" if it is safe
 	guess  *safety.Guess // set if it would be safe with the values as assumed
-	check  string        // the name of the check that has no margin
+	check  string        // the name of the check that objects
+}
+
+// text says what is wrong with a value.
+func (o objection) text() string {
+	if o.reason == noMargin {
+		return "has no margin in " + o.check
+	}
+	return "evicts healthy consumers in " + o.check
 }
 
 // objection compares a change with the settings before it. A shorter timeout has to pass its checks with their margin,
@@ -461,9 +469,9 @@ func (s *Search) objection(ctx context.Context, from, to *candidate) (o objectio
 		}
 		switch worse := s.faults.Worse(ctx, before.Fault, after.Fault, n); {
 		case worse && after.Floor:
-			return objection{reason: failsFloor}
+			return objection{reason: failsFloor, check: after.Name}
 		case worse:
-			return objection{reason: moreEvictions}
+			return objection{reason: moreEvictions, check: after.Name}
 		case after.HasLessTimeThan(&before, s.silent != nil) && !s.faults.Harms(ctx, before.Fault, n), s.faults.Worse(ctx, before.Longer, after.Longer, n):
 			if after.Guess == nil {
 				return objection{reason: noMargin, check: after.Name}

@@ -71,7 +71,7 @@ func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candida
 		if !was[i].Static || f.Static || f.Plan.Config.ConsumerProtocol {
 			continue
 		}
-		if shorter := s.shortestSafe(ctx, c, s.knobs.session, answer.DefaultSession, f.Plan.Config.SessionTimeout); shorter != nil {
+		if shorter, _ := s.shortestSafe(ctx, c, s.knobs.session, answer.DefaultSession, f.Plan.Config.SessionTimeout); shorter != nil {
 			return shorter
 		}
 	}

@@ -159,18 +159,25 @@ func (s *Search) simplified(ctx context.Context, c *candidate, keep int) *candid
 	return c
 }
 
-// shortestSafe returns a candidate with the shortest round value of a timeout that is as safe as its own, or nil.
-func (s *Search) shortestSafe(ctx context.Context, from *candidate, param int, least, current time.Duration) *candidate {
+// shortestSafe returns a candidate with the shortest round value of a timeout that is as safe as its own, or nil. It also says
+// why the next shorter value is not, or "" if it tested none.
+func (s *Search) shortestSafe(ctx context.Context, from *candidate, param int, least, current time.Duration) (safe *candidate, below string) {
 	values := roundBetween(least, current-1)
 	for d := time.Hour; d < current; d *= 2 { // for a timeout that is effectively unlimited
 		values = append(values, d)
 	}
 	for _, d := range values {
-		if c := s.step(from, param, remedy.Span(d)).to; c != nil && s.objection(ctx, from, c).reason == "" {
-			return c
+		c := s.step(from, param, remedy.Span(d)).to
+		if c == nil {
+			continue
 		}
+		o := s.objection(ctx, from, c)
+		if o.reason == "" {
+			return c, below
+		}
+		below = remedy.Span(d) + " " + o.text()
 	}
-	return nil
+	return nil, below
 }
 
 // separable looks for a recommended change that needs a full stop, while the others are safe and worth making alone.

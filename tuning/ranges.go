@@ -27,7 +27,11 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 			r.Highest, r.Mixed = 0, true
 		} else if bounded {
 			r.Lowest = current
-			if c := s.shortestSafe(ctx, best, param, least, current); c != nil {
+			c, below := s.shortestSafe(ctx, best, param, least, current)
+			if param == s.knobs.session && (s.blames(answer.Crash) || s.blamesCrashLoop()) { // a shorter one is tempting then
+				r.Below = below
+			}
+			if c != nil {
 				r.Lowest, _ = scenario.ParseDuration(c.cell.Point[param])
 				for i, shorter := range s.fleets(c.cell.Loaded.Scenario) {
 					if request := shorter.Plan.Config.RequestTimeout; request < s.fleets(of)[i].Plan.Config.RequestTimeout {

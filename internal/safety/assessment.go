@@ -182,6 +182,7 @@ type Range struct {
 	Lowest, Highest time.Duration // Lowest is 0 if the scenario has no fault that bounds it; Highest is 0 without a limit
 	Request         time.Duration // the request.timeout.ms that Lowest needs; 0 if the chosen one will do
 	Mixed           bool          // the fleets have different values, so no one range holds
+	Below           string        // why the next shorter value is outside the range, if it would save downtime
 	Assumed         bool          // Lowest rests on an assumed pause or batch
 }
 

@@ -277,8 +277,21 @@ func safeRanges(t *tuning.Tune) (texts []string) {
 			why = ", because the scenario has no batches"
 		}
 		texts = append(texts, r.Key+": "+rangeText(r)+why+".")
+		if r.Below != "" {
+			texts[len(texts)-1] += " " + r.Below + "."
+		}
 		if r.Request > 0 {
 			texts[len(texts)-1] += " At " + metrics.Brief(r.Lowest) + ", request.timeout.ms has to be " + metrics.Brief(r.Request) + "."
+		}
+	}
+	return texts
+}
+
+// belowRanges says why the ranges do not start lower.
+func belowRanges(t *tuning.Tune) (texts []string) {
+	for _, r := range t.Production.Ranges {
+		if r.Below != "" {
+			texts = append(texts, "It starts at "+metrics.Brief(r.Lowest)+", because "+r.Key+"="+r.Below+".")
 		}
 	}
 	return texts
