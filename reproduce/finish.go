@@ -46,7 +46,7 @@ func (d *draft) finished(r *Reproduction) ([]byte, error) {
 
 // preface are the paragraphs of the comment at the beginning.
 func (d *draft) preface(r *Reproduction) []string {
-	verdict := strings.ToUpper(strings.ReplaceAll(string(r.Verdict), "-", " "))
+	verdict := strings.ToUpper(strings.NewReplacer("partly", "not fully", "-", " ").Replace(string(r.Verdict)))
 	all := []string{
 		fmt.Sprintf("%s: group %s, from %s to %s.", verdict, scenario.Brief(cmp.Or(r.Group, d.group())), r.From, r.To),
 		fmt.Sprintf("The log begins at %s in the run. %s: %d logged, %d simulated.", d.warmUp, r.Counted(), r.Rebalances.Logged, r.Rebalances.Simulated),
@@ -61,9 +61,13 @@ func (d *draft) preface(r *Reproduction) []string {
 		if len(r.Causes) > 0 && (r.Blocker == nil || faultdetail.Fatal(uint8(r.Causes[0].Detail))) && slices.Contains(r.Causes[0].Faults, h.Fault) {
 			title = r.Causes[0].Title(h.Fault)
 		}
-		if i == 0 {
+		standsIn := r.Blocker != nil && !r.Blocker.Simulated
+		switch {
+		case i == 0 && standsIn:
+			all = append(all, "Simulated instead: "+title+". It may only stand in for the effects of that cause.")
+		case i == 0:
 			all = append(all, "Fault: "+title+".")
-		} else if h.Fits {
+		case h.Fits:
 			all = append(all, fmt.Sprintf("Also possible: %s (reproduce --assume %s).", title, h.Fault))
 		}
 	}

@@ -217,7 +217,7 @@ func (x *selected) story(faults []incident.Fault, c *choices) *story {
 	})
 	var s *story
 	if needsSketch(g) {
-		s = sketchOf(g, faults, g.UsedConsumerProtocol() || c.saysConsumer(), cmp.Or(c.givenMembers, sketchMembers))
+		s = sketchOf(g, faults, g.UsedConsumerProtocol() || c.saysConsumer(), c.givenMembers)
 	} else {
 		events, earlier := x.events()
 		s = tell(g.Name, events, earlier, clients, faults, c)

@@ -340,7 +340,7 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		count := strconv.Itoa(t.draft.topics * partitions)
 		r.Settings = append(r.Settings, Inferred{Key: "partitions", Value: count, Origin: string(assumed), Why: "downtime grows with it"})
 	}
-	if (s.story.lacksSize() || s.story.sketch) && t.draft.choices.givenMembers == 0 {
+	if (s.story.lacksSize() || s.story.sketch && !s.story.sized) && t.draft.choices.givenMembers == 0 {
 		r.Settings = append(r.Settings, Inferred{
 			Key: "count", Value: strconv.Itoa(s.story.initialSize()), Origin: string(assumed), Why: "the log does not show members that stayed",
 		})

@@ -16,7 +16,8 @@ import (
 // same faults happen at the same times. It has to show the same symptom, not the same rebalances.
 
 const (
-	sketchMembers = 3
+	sketchMembers = 3   // if the logs do not give the group's size
+	mostLogged    = 100 // members; a larger group would slow the search down
 	mostSketched  = 200 // faults; the latest are taken
 )
 
@@ -32,13 +33,17 @@ func hasTimeline(g *incident.Group) bool {
 	})
 }
 
-func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool, members int) *story {
+func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool, givenMembers int) *story {
 	s := &story{group: g.Name, faults: faults[max(0, len(faults)-mostSketched):], sketch: true, counted: g.Count, start: g.From, length: g.To.Sub(g.From)}
 	if s.consumer = consumer; consumer {
 		s.counted = g.EpochCount
 	}
 	static := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomFenced }) ||
 		slices.ContainsFunc(g.Clients, func(c incident.Client) bool { return c.Instance != "" })
+	members := cmp.Or(givenMembers, sketchMembers)
+	if givenMembers == 0 && !g.ClientView && g.Members > 0 {
+		members, s.sized = min(g.Members, mostLogged), g.Members <= mostLogged
+	}
 	for range max(members, len(g.Clients), len(s.victims())) {
 		l := &life{until: -1, consumer: consumer}
 		l.process = &process{lives: []*life{l}, static: static}

@@ -29,6 +29,7 @@ type story struct {
 	ranked    [][]incident.Fault // the same in groups, the incident's own first
 	sketch    bool               // there are faults but no events; see sketch.go
 	counted   int                // rebalances in the log of a sketch
+	sized     bool               // a sketch has the size that a broker logged
 	reasons   bool               // rebalances have reasons, as those of brokers since 2.1
 	counts    bool               // generations have numbers of members, as those of brokers since 2.8
 	framework string             // a member rejoined for a reason that only this client gives

@@ -1,0 +1,48 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+func TestTuneSaysWhyTheRangeLeavesOutAShorterSession(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, fleetOf("librdkafka", 4, "4s", false)+"\npod.kind = \"deployment\"\nconfig.heartbeat.interval.ms = 1000",
+		eventAt("8m", "crash-loop", `who = "app-2"`, `up = "40s"`, `until = "22m"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "a shorter session timeout may help",
+		"It starts at 30s, because session.timeout.ms=25s has no margin in a 10s network drop")
+}
+
+func TestAGroupThatOnlyMovedKeepsItsLoggedSize(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, count := range []int{2, 6, 11} {
+		saveLog(t, halfAnHour, fleetOf("franz-go", count, "0s", false),
+			eventAt("18m", "broker-restart", `broker = "coordinator(app)"`, `down = "1m"`))
+		file := fmt.Sprint(count, ".toml")
+
+		wantNone(t, screenOf(t, "reproduce", "server.log", "-o", file), "a group of")
+		if text, _ := os.ReadFile(file); !regexp.MustCompile(fmt.Sprintf(`(?s)\[\[fleet.*\ncount += %d\n`, count)).Match(text) {
+			t.Errorf("want a fleet of %d in\n%s", count, text)
+		}
+	}
+}
+
+func TestAScenarioDoesNotCallAStandInTheFault(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, loadedCluster("100/s"), fleetOf("java", 6, "0s", false),
+		writesTimeOut(180)+eventAt("2m30s", "restart", `who = "app-4"`, `down = "15s"`))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "NOT FULLY REPRODUCED", "does not simulate this fault")
+
+	text, err := os.ReadFile("r.toml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantAll(t, string(text), "# NOT FULLY REPRODUCED", "# Simulated instead: ")
+	wantNone(t, string(text), "# Fault: ")
+}
