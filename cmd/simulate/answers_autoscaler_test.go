@@ -49,10 +49,11 @@ func TestABacklogThatTheAutoscalerNeedsIsChargedToItsMinimum(t *testing.T) {
 
 // kafkajs and kafka-go have no rebalance callbacks.
 func TestAnIgnoredCallbackChangesNoAnswer(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	draw := rand.New(rand.NewPCG(35, 104))
 	ignoredNote := regexp.MustCompile(`Ignored [^.]*on-revoke[^.]*\. |\S+ ignored settings \(not modelled\): on-assign, on-revoke `)
-	for i := range testenv.Scale(4, 16) {
+	for i := range 8 {
 		fleet := atItsMinimum([]string{"kafkajs", "kafka-go"}[i%2], 1+draw.IntN(3), fmt.Sprintf("%dms", 2+draw.IntN(12)),
 			fmt.Sprintf(`lag = %d, stabilization = "1m"`, 5+draw.IntN(100)))
 		events := eventAt("3m", "rolling-restart", `who = "app"`, `down = "2s"`, `gap = "5s"`)

@@ -46,3 +46,13 @@ func TestAScenarioDoesNotCallAStandInTheFault(t *testing.T) {
 	wantAll(t, string(text), "# NOT FULLY REPRODUCED", "# Simulated instead: ")
 	wantNone(t, string(text), "# Fault: ")
 }
+
+func TestACountOfEventsSaysWhatItCovers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	drop := func(at string) string { return eventAt(at, "drop", `who = "app-2"`, `for = "90s"`) }
+	saveLog(t, "duration = \"3h\"\ntopic = [{ name = \"t\", partitions = 12 }]", fleetOf("java", 4, "0s", false),
+		drop("10m")+drop("14m")+drop("150m"))
+
+	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
+	wantAll(t, screen, "Incident 1 of 2", "this part has 2 such events")
+}

@@ -212,8 +212,13 @@ func (p *page) cause() {
 		if len(texts) > 0 && len(c.Faults) > 0 {
 			text = textfmt.Capital(titles(&c)) + ": " + text
 		}
-		if c.Count > 1 && !strings.HasPrefix(c.Evidence, strconv.Itoa(c.Count)+" ") {
-			text += fmt.Sprintf(" In all, the logs have %d such events.", c.Count)
+		count := strconv.Itoa(c.Count)
+		if stated := strings.HasPrefix(c.Evidence, count+" ") || strings.Contains(text, " "+count+" times"); c.Count > 1 && !stated {
+			where := "the logs have"
+			if r.Selection.Partial && r.Selection.Incidents > 1 {
+				where = "this part has"
+			}
+			text += " In all, " + where + " " + count + " such events."
 		}
 		texts = append(texts, text)
 	}
