@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/remedy"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -248,6 +249,13 @@ func startsOutlastInitialDelay(v *view) {
 	for i := range v.Fleets {
 		f, delay := &v.Fleets[i], v.Broker.InitialRebalanceDelay
 		if f.Plan.Config.ConsumerProtocol || f.Count < many || f.StartEvery <= delay || delay == 0 || f.StartEvery > v.Duration {
+			continue
+		}
+		// The delay applies only to an empty group.
+		formedBefore := func(peer *scenario.Fleet) bool {
+			return peer.Count > 0 && peer.StartAt+time.Duration(peer.Count)*peer.StartEvery+2*delay < f.StartAt && !v.goneBy(f.StartAt, peer)
+		}
+		if slices.ContainsFunc(remedy.Fleets(v.Scenario, f.Plan.Group), formedBefore) {
 			continue
 		}
 		c := cure{"start members closer together, or raise the delay",
