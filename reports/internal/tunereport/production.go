@@ -287,9 +287,12 @@ func safeRanges(t *tuning.Tune) (texts []string) {
 	return texts
 }
 
-// belowRanges says why the ranges do not start lower.
-func belowRanges(t *tuning.Tune) (texts []string) {
+// rangeLimits says why the ranges do not start lower, and what their lowest values need.
+func rangeLimits(t *tuning.Tune) (texts []string) {
 	for _, r := range t.Production.Ranges {
+		if r.Request > 0 {
+			texts = append(texts, r.Key+"="+metrics.Brief(r.Lowest)+" also needs request.timeout.ms="+metrics.Brief(r.Request)+".")
+		}
 		if r.Below != "" {
 			texts = append(texts, "It starts at "+metrics.Brief(r.Lowest)+", because "+r.Key+"="+r.Below+".")
 		}

@@ -33,7 +33,6 @@ func tuneSummary(t *tuning.Tune, headline answer.Finding, o textfmt.TextOptions)
 	}{
 		{usualLines, func() { s.dropRows("Outage in a coordinator failover", true) }},
 		{usualLines, func() { s.dropRows("Outage in a deployment", true) }},
-		{mostLines, func() { s.keepTexts("Range", 0) }},
 		{mostLines, func() {
 			if t.Production.IsDaily() && t.Production.Better != nil { // the timeouts come second then
 				s.keepTexts("Untested", 0)
@@ -68,6 +67,12 @@ func tuneSummary(t *tuning.Tune, headline answer.Finding, o textfmt.TextOptions)
 			text = s.render(o)
 		}
 	}
+	if s.Brief && !s.dense { // the limits of the ranges take only the room that is left
+		s.Advice = append(s.Advice, labels(labelled{"Range", rangeLimits(t)})...)
+		if longer := s.render(o); bytes.Count(longer, []byte("\n")) <= mostLines {
+			return longer
+		}
+	}
 	return text
 }
 
@@ -87,7 +92,7 @@ func newSummary(t *tuning.Tune, headline answer.Finding) *summary {
 	}
 	// A scenario without pauses is the usual reason to keep a long session timeout.
 	if s.Brief {
-		s.Advice = append(s.Advice, labels(labelled{"Range", belowRanges(t)}, labelled{"Untested", []string{t.Production.UndecidedSession}})...)
+		s.Advice = append(s.Advice, labels(labelled{"Untested", []string{t.Production.UndecidedSession}})...)
 	}
 	s.edit("Measure", func(texts []string) []string { return texts[:1] })
 	return s
