@@ -70,7 +70,7 @@ func eventNamesReplacedPod(v *view) {
 func (v *view) staticAutoscaled() {
 	for i := range v.Fleets {
 		f := &v.Fleets[i]
-		if f.Static && scalesDown(f) && !leaves(&scenario.Event{Do: scenario.Stop}, f) {
+		if f.Static && remedy.ScalesDown(f) && !leaves(&scenario.Event{Do: scenario.Stop}, f) {
 			v.report(fleetKey(i, "static"), toDynamic(f, "use %s, or a fixed number of pods"),
 				"static members of %s stay in the group after a scale-down. Their partitions are not consumed for up to %s",
 				f.Name, in(f.Plan.Config.SessionTimeout))

@@ -297,7 +297,7 @@ func restartWithoutStaticIDs(v *view) {
 		if f.Plan.Config.ConsumerProtocol || !rolling || v.IsDeployment(f.Fleet) || f.Static || !leaves(e, f.Fleet) || alwaysDynamic(f.Fleet) || batches < 2 || !whole(e, f.Fleet) {
 			return
 		}
-		if scalesDown(f.Fleet) {
+		if remedy.ScalesDown(f.Fleet) {
 			return // static members would stay behind
 		}
 		if e.Plan != nil && e.Plan.Config.ConsumerProtocol {
@@ -357,7 +357,7 @@ func restartLeavesGhost(v *view) {
 			return
 		}
 		fix := cure{instead + ", or use static membership", v.staticSet(f.Fleet)}
-		if alwaysDynamic(f.Fleet) || scalesDown(f.Fleet) {
+		if alwaysDynamic(f.Fleet) || remedy.ScalesDown(f.Fleet) {
 			fix = cure{instead: instead}
 		} else if v.IsDeployment(f.Fleet) {
 			fix.instead += " in a StatefulSet"

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -65,5 +66,32 @@ func TestAnIgnoredCallbackChangesNoAnswer(t *testing.T) {
 		if without, with := answers(""), answers(callbacks); with != without {
 			t.Errorf("%s%s:\n%s\nwithout the callbacks:\n%s", fleet, callbacks, with, without)
 		}
+	}
+}
+
+// Whether this autoscaler flaps depends on when it samples the lag, and so on the seed.
+func TestALuckySeedGivesAFlappingAutoscalerNoAllClear(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"300/s\" }]", fleetOf("librdkafka", 4, "10s", false)+`
+per-record = "8ms"
+on-assign = "8s"
+pod = {}
+autoscaler = { min = 3, max = 20, lag = 100, stabilization = "1m" }`, "")
+	const advised = "fleet.app.autoscaler.lag=2000"
+	wantAll(t, screenOf(t, "lint", "app.toml"), "--set "+advised)
+
+	const seeds = 24
+	lucky := 0
+	for seed := 1; seed <= seeds; seed++ {
+		run := []string{"run", "app.toml", "--no-verify", "--seed", fmt.Sprint(seed)}
+		if screen := screenOf(t, run...); strings.HasPrefix(screen, "OK") {
+			lucky++
+			wantAll(t, screen, "but its autoscaler may not settle")
+		}
+		wantNone(t, screenOf(t, append(run, "--set", advised)...), "FREQUENT")
+	}
+	if lucky == 0 || lucky == seeds {
+		t.Errorf("%d of %d runs are OK; the scenario has to show both outcomes", lucky, seeds)
 	}
 }

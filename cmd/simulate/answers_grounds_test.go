@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -54,5 +55,29 @@ func TestACountOfEventsSaysWhatItCovers(t *testing.T) {
 		drop("10m")+drop("14m")+drop("150m"))
 
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
-	wantAll(t, screen, "Incident 1 of 2", "this part has 2 such events")
+	wantAll(t, screen, "The scenario covers the log from", "this part has 2 such events")
+}
+
+func TestABatchOfAWholeBacklogIsCalledUnlimited(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const caveat = "Runs do not limit the size of a fetch"
+	const head = "duration = \"10m\"\ntopic = [{ name = \"t\", partitions = 16, rate = \"10/s\", backlog = 400000 }]"
+	for fleet, want := range map[string]bool{
+		`client = "franz-go"`: true, "client = \"franz-go\"\nconfig.BlockRebalanceOnPoll = true": true,
+		`config.auto.offset.reset = "earliest"`: false,
+	} {
+		saveApp(t, head, fleet+"\ncount = 2\nper-record = \"1ms\"", eventAt("1m", "scale", `who = "app"`, "to = 4"))
+
+		if screen := screenOf(t, "run", "app.toml", "--no-verify"); strings.Contains(screen, caveat) != want {
+			t.Errorf("%s: want the caveat: %t\n%s", fleet, want, screen)
+		}
+	}
+}
+
+func TestTuneNamesTheRequestTimeoutThatItsRangeNeeds(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, fleetOf("java", 4, "0s", false), "")
+
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "20s to 5m", "session.timeout.ms=20s also needs request.timeout.ms=15s")
 }

@@ -24,6 +24,30 @@ func CanCarryLoad(s *scenario.Scenario, f *scenario.Fleet) bool {
 	return FollowsLag(f) && f.Autoscaler.ScaleUp.Select != "disabled" && SteadyLoad(s, f, f.Autoscaler.Max*f.Plan.Consumers()) <= 1
 }
 
+// ScalesDown reports whether an autoscaler can remove pods of a fleet.
+func ScalesDown(f *scenario.Fleet) bool {
+	return f.Autoscaler != nil && f.Autoscaler.Min < max(f.Autoscaler.Max, f.Count)
+}
+
+// AutoscalerFlaw returns the fix for a setting with which the autoscaler of a fleet can keep adding and removing pods, or "".
+// It needs no run. A longer window comes last, because it only slows a cycle that has one of the other causes.
+func (x Subject) AutoscalerFlaw(f *scenario.Fleet) answer.FixID {
+	const shortWindow = 2 * time.Minute
+	sized := len(Fleets(x.Scenario, x.Group.Name)) == 1 && CanCarryLoad(x.Scenario, f)
+	switch {
+	case !ScalesDown(f) || f.Autoscaler.ScaleDown.Select == "disabled":
+	case sized && x.SteadyReplicas() > 0 && MinimumLoad(x.Scenario, f) >= 1:
+		return answer.RaiseMinimum
+	case sized && x.LagThreshold() > 0:
+		return answer.RaiseLagThreshold
+	case sized && x.ScaleUpWindow() > 0:
+		return answer.DelayScaleUp
+	case f.Autoscaler.Stabilization <= shortWindow:
+		return answer.Stabilize
+	}
+	return ""
+}
+
 // The capacity, as a multiple of the load, with which consumers also catch up after a rebalance.
 const (
 	headroom      = 1.25
@@ -52,8 +76,9 @@ func (x Subject) SteadyReplicas() int {
 	return replicas
 }
 
-// LagThreshold returns a threshold per replica at which uncommitted records alone add no replica to the minimum. It returns 0
-// if the autoscaler's own is near that or above, if the minimum cannot carry the load, or if each batch is committed.
+// LagThreshold returns a threshold per replica at which the uncommitted records and the callbacks of a rebalance add no replica
+// to the minimum. It returns 0 if the autoscaler's own is near the uncommitted records or above, if the minimum cannot carry the
+// load, or if each batch is committed.
 func (x Subject) LagThreshold() int {
 	f := x.Fleet()
 	if f == nil || !FollowsLag(f) || MinimumLoad(x.Scenario, f) >= 1 {
@@ -77,6 +102,8 @@ func (x Subject) lagThresholdAt(f *scenario.Fleet, replicas int) int {
 	if !f.Plan.Config.AutoCommit || needed < 2*float64(f.Autoscaler.Lag) {
 		return 0
 	}
+	// The scale-down that follows the change is a rebalance too, and must not start the next scale-up.
+	needed += perSecond * CallbackTime(f).Seconds() / float64(replicas)
 	digit := math.Pow(10, math.Floor(math.Log10(headroom*needed)))
 	return int(digit * math.Ceil(headroom*needed/digit))
 }

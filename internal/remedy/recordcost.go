@@ -43,6 +43,19 @@ func RecordsPerPoll(s *scenario.Scenario, f *scenario.Fleet) int {
 	if limit := f.Plan.Config.MaxPollRecords; limit > 0 || !TakesBatches(f) {
 		return limit
 	}
+	return backlogShare(s, f)
+}
+
+// UnlimitedBatch returns the size of a first batch that only a fetch would limit, which runs do not model. Otherwise it returns 0.
+func UnlimitedBatch(s *scenario.Scenario, f *scenario.Fleet) int {
+	if f.Plan.Client == "franz-go" || TakesBatches(f) && f.Plan.Config.MaxPollRecords == 0 {
+		return backlogShare(s, f)
+	}
+	return 0
+}
+
+// backlogShare returns a member's share of the backlog that its group reads.
+func backlogShare(s *scenario.Scenario, f *scenario.Fleet) int {
 	_, skipped := Traffic(s, f.Plan.Group)
 	backlog, partitions, members := -skipped, 0, 0
 	for _, t := range s.Topics {

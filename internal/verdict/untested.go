@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"simulate/internal/answer"
 	"simulate/internal/harm"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
@@ -87,6 +88,7 @@ func unused(s *scenario.Scenario, f *scenario.Fleet) (all []string) {
 	if _, skipped := remedy.Traffic(s, f.Plan.Group); skipped > 0 {
 		all = append(all, name+skipsBacklog)
 	}
+	all = append(all, nonEmpty(wholeBacklog(s, f))...)
 	if delay := remedy.StallDelay(s, f); delay > harm.Noticeable {
 		all = append(all, fmt.Sprintf("A stall of %s begins with its next record, and a member gets one only every %s. "+
 			"Raise the rate to test it.", name, textfmt.Duration(delay)))
@@ -120,4 +122,29 @@ func startsLater(s *scenario.Scenario, configure *scenario.Event, f *scenario.Fl
 	return f.Pod != nil || f.StartAt >= configure.At || slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
 		return slices.Contains(starting, e.Do) && (e.At >= configure.At || e.Every != nil || e.Do == scenario.RollingRestart) && remedy.Affects(&e, f)
 	})
+}
+
+// autoscalerMayFlap reports whether an autoscaler that follows the lag can keep scaling under a steady load. One run may miss
+// that, because it depends on when the autoscaler samples the lag.
+func (g *group) autoscalerMayFlap() bool {
+	x := g.subject(nil)
+	if len(g.fleets) != 1 || !remedy.FollowsLag(g.fleets[0]) {
+		return false
+	}
+	scaled := slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return f.Kind == answer.Scaling && len(f.Triggered) > 1 })
+	flaw := x.AutoscalerFlaw(g.fleets[0])
+	if flaw == answer.Stabilize && remedy.CallbackTime(g.fleets[0]) == 0 { // a rebalance then builds little lag
+		flaw = ""
+	}
+	return flaw != "" || scaled && x.SteadyReplicas() > 0
+}
+
+// wholeBacklog says that a run gives a client without a limit on its batches more records at once than a fetch would hold.
+func wholeBacklog(s *scenario.Scenario, f *scenario.Fleet) string {
+	const usualFetch = 10_000 // records of 100 bytes in 1 MiB, the default limit for a partition
+	if remedy.UnlimitedBatch(s, f) <= usualFetch {
+		return ""
+	}
+	return "Runs do not limit the size of a fetch, so one batch holds a consumer's whole backlog. " +
+		"That can overstate batch times and redeliveries."
 }

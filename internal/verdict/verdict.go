@@ -210,6 +210,9 @@ func (g *group) answer(alerted bool) answer.Group {
 		findings = found(cmp.Or(g.anomaly(), g.healthy(alerted)))
 	}
 	findings[0].Level = max(findings[0].Level, worst)
+	if lead := &findings[0]; lead.Blame != nil && lead.Blame.Fault == answer.SlowBatch && len(g.fleets) > 0 {
+		lead.Cause = slices.Insert(lead.Cause, min(1, len(lead.Cause)), nonEmpty(wholeBacklog(g.report.Input, g.fleets[0]))...)
+	}
 	a := answer.Group{Name: g.Name, Findings: findings, Also: g.also(findings), Others: otherFaults(findings), Try: -1, Next: -1}
 	advice := g.report.Advice.Group(g.Name)
 	if advice != nil {
@@ -372,9 +375,10 @@ func (g *group) healthy(alerted bool) *answer.Finding {
 			f.Cause = append(f.Cause, textfmt.Short(who)+" restarted "+metrics.Times(times)+". If that was not planned, "+
 				answer.Clause(answer.Client{}, answer.FindRestarts)+".")
 		}
-		if fault.Kind == answer.Scaling && n > 1 && g.report.Replicated.Planned <= 1 && g.subject(fault).Case().ScalesBelowLoad {
-			f.Cause = append(f.Cause, "With other timing, the autoscaler may not settle: add --replications 10.")
-		}
+	}
+	if g.report.Replicated.Planned <= 1 && g.autoscalerMayFlap() {
+		f.Summary += ", but its autoscaler may not settle"
+		f.Cause = append(f.Cause, "The autoscaler's result depends on the timing: add --replications 10, and see simulate lint.")
 	}
 	if g.report.Replicated.Planned > 1 {
 		f.Summary += fmt.Sprintf(" in the first of %d runs", g.report.Replicated.Planned)

@@ -215,7 +215,7 @@ func (p *page) cause() {
 		count := strconv.Itoa(c.Count)
 		if stated := strings.HasPrefix(c.Evidence, count+" ") || strings.Contains(text, " "+count+" times"); c.Count > 1 && !stated {
 			where := "the logs have"
-			if r.Selection.Partial && r.Selection.Incidents > 1 {
+			if r.Selection.Partial {
 				where = "this part has"
 			}
 			text += " In all, " + where + " " + count + " such events."
