@@ -41,8 +41,8 @@ func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool, givenMe
 	static := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomFenced }) ||
 		slices.ContainsFunc(g.Clients, func(c incident.Client) bool { return c.Instance != "" })
 	members := cmp.Or(givenMembers, sketchMembers)
-	if givenMembers == 0 && !g.ClientView && g.Members > 0 {
-		members, s.sized = min(g.Members, mostLogged), g.Members <= mostLogged
+	if size := loggedSize(g); givenMembers == 0 && size > 0 {
+		members, s.sized = min(size, mostLogged), size <= mostLogged
 	}
 	for range max(members, len(g.Clients), len(s.victims())) {
 		l := &life{until: -1, consumer: consumer}
@@ -50,6 +50,20 @@ func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool, givenMe
 		s.lives, s.processes = append(s.lives, l), append(s.processes, l.process)
 	}
 	return s
+}
+
+// loggedSize returns the size that a broker logged for a group before it lost members, or 0.
+func loggedSize(g *incident.Group) (size int) {
+	if g.ClientView {
+		return 0
+	}
+	for i := range g.Rebalances {
+		size = max(size, g.Rebalances[i].Members)
+	}
+	if size == 0 && g.Members > 0 { // only the size at the end is known
+		return g.Members + len(g.Evictions) + g.LeaveCount
+	}
+	return size
 }
 
 func victim(f *incident.Fault) writer { return writer{f.Lines[0].Log(), f.Client} }

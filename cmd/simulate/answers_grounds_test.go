@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"simulate/internal/testenv"
 )
@@ -80,4 +81,23 @@ func TestTuneNamesTheRequestTimeoutThatItsRangeNeeds(t *testing.T) {
 	saveApp(t, halfAnHour, fleetOf("java", 4, "0s", false), "")
 
 	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "20s to 5m", "session.timeout.ms=20s also needs request.timeout.ms=15s")
+}
+
+func TestASketchHasTheSizeBeforeItsEvictions(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const timedOut = "INFO Shutdown phase 2147483547 ends with 1 bean still running after timeout of 30000ms: " +
+		"[org.springframework.kafka.config.internalKafkaListenerEndpointRegistry]"
+	const evicted = "Member consumer-app-1-00000001-07d4-4edc-9143-1193e6c3f339 in group app has failed, removing it from the group"
+	save(t, "app.log", javaLog(joinedAt("14:00:00", 1, 1))+applicationLine(1215*time.Second, timedOut))
+	for _, count := range []int{1, 2, 5} {
+		stable := fmt.Sprintf("Stabilized group app generation 1 (__consumer_offsets-1) with %d members", count)
+		save(t, "server.log", coordinatorLine(0, stable)+coordinatorLine(21*time.Minute, evicted))
+
+		screen := reproduceOutput(t, "server.log", "app.log")
+		wantAll(t, screen, "return within the shutdown timeout")
+		wantNone(t, screen, "why the process died")
+		if text, _ := os.ReadFile("incident.toml"); !regexp.MustCompile(fmt.Sprintf(`(?s)\[\[fleet.*\ncount += %d\n`, count)).Match(text) {
+			t.Errorf("want a fleet of %d in\n%s", count, text)
+		}
+	}
 }

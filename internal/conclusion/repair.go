@@ -34,6 +34,9 @@ var cures = map[incident.FaultDetail]struct {
 
 // repair returns what removes a fault as part of a sentence, or "".
 func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
+	if cure := cures[firstDetail(r)]; cure.fix != "" && untestedCure(r, fault) {
+		return answer.Clause(clientOf(r), cure.fix)
+	}
 	id, known := repairs[fault]
 	filtered := hasDetail(r, faultdetail.Filtered)
 	if fault == incident.FaultDeployment && (hasDetail(r, incident.DetailRenamed) || filtered && r.Assumed == fault) {
@@ -97,6 +100,11 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		text = strings.Replace(text, " (", " or the handler (", 1) // a short report ends before the parenthesis
 	}
 	return text
+}
+
+// untestedCure reports whether the logs prove a fault, but no fix was tested for it, as in a group of one.
+func untestedCure(r *reproduce.Reproduction, fault incident.FaultKind) bool {
+	return len(r.Fixes) == 0 && firstCauseDecided(r) && headlineFault(r) == fault
 }
 
 // closesTooSlowly reports whether a slow revoke callback keeps close() from helping.
