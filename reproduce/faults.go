@@ -301,18 +301,20 @@ func (d *draft) placeWait(i int) {
 func (d *draft) placeRetired(from, end int) bool {
 	s := d.story
 	for _, l := range s.lives {
-		f := d.fleetOf(l.process)
-		retired := l.fault != nil && l.fault.Detail == incident.DetailRenamed && d.fate(l) == incident.FaultDeployment
-		stop := slices.IndexFunc(d.acts, func(a act) bool { return a.do == scenario.Stop && a.who == d.member(l.process) })
+		if retired := l.fault != nil && l.fault.Detail == incident.DetailRenamed && d.fate(l) == incident.FaultDeployment; !retired {
+			continue
+		}
+		f, member := d.fleetOf(l.process), d.member(l.process)
+		stop := slices.IndexFunc(d.acts, func(a act) bool { return a.do == scenario.Stop && a.who == member })
 		outlasts := (l.from < from || !l.joins) && l.until > end && f.duration(sessionTimeout) >= s.at(end)-s.at(from)-onGrid
-		if !retired || !outlasts || stop < 0 {
+		if !outlasts || stop < 0 {
 			continue
 		}
 		if at := s.at(from) + f.heartbeat() + time.Second; d.acts[stop].at > at {
 			d.acts[stop].at, d.acts[stop].earliest, d.acts[stop].aims = at, at, -1
 			begins := s.at(from) - longPoll
 			d.add(act{
-				at: begins, do: scenario.Stall, who: d.member(l.process), aims: -1, ends: -1, lasts: at - begins + justTime,
+				at: begins, do: scenario.Stall, who: member, aims: -1, ends: -1, lasts: at - begins + justTime,
 				note: "assumed: it is shutting down and does not rejoin",
 			})
 		}
