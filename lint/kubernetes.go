@@ -94,7 +94,7 @@ func (v *view) outlastsGrace() {
 		if stall > rare(work) && (limit == 0 || stall <= limit || stall > f.Pod.Grace) {
 			what, work = "the longest batch", random.Constant(stall)
 		}
-		batch, revoke := rare(work), s.callback("on-revoke", s.plan.OnRevoke)
+		batch, revoke := rare(work), s.callback(s.plan.OnRevoke)
 		// Spring's container stops waiting by itself, so the grace period alone does not help with a longer batch.
 		givesUp := limit > 0 && batch > limit
 		if !s.finishesBatch() || givesUp && batch <= f.Pod.Grace {
@@ -166,10 +166,10 @@ func livenessProbeTooStrict(v *view) {
 
 // longestCallback returns the longest rebalance callback of a fleet, with the scripted ones that its timeout tolerates.
 func (v *view) longestCallback(s setup) time.Duration {
-	longest := max(s.callback("on-revoke", s.plan.OnRevoke), s.callback("on-assign", s.plan.OnAssign))
+	longest := max(s.callback(s.plan.OnRevoke), s.callback(s.plan.OnAssign))
 	for i := range v.Events {
 		if e := &v.Events[i]; e.Do == scenario.SlowRevoke && v.actsOn(e, s.fleet) && rare(e.For) < s.plan.RebalanceTimeout() {
-			longest = max(longest, s.callback("on-revoke", e.For))
+			longest = max(longest, s.callback(e.For))
 		}
 	}
 	return longest

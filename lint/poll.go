@@ -284,7 +284,7 @@ func pollIntervalBelowRejoin(v *view) {
 		p, profile := s.plan, profileOf(s.plan)
 		key := profile.RebalanceTimeoutKey()
 		_, work := v.oneRecord(s)
-		batch, revoke := rare(work), s.callback("on-revoke", p.OnRevoke)
+		batch, revoke := rare(work), s.callback(p.OnRevoke)
 		if !s.finishesBatch() {
 			batch = 0
 		} else if !s.watchesPolls() { // no other rule covers their stalls
@@ -292,7 +292,7 @@ func pollIntervalBelowRejoin(v *view) {
 		}
 		// A member learns of a rebalance with its next heartbeat, unless it is still in the callback of the previous one.
 		delay, first := p.Config.HeartbeatInterval, heartbeat
-		if assign := s.callback("on-assign", p.OnAssign); assign > delay && key == rebalanceTimeout {
+		if assign := s.callback(p.OnAssign); assign > delay && key == rebalanceTimeout {
 			delay, first = assign, "on-assign"
 		}
 		need := delay + batch
@@ -343,8 +343,8 @@ func callbackLongerThanPollInterval(v *view) {
 const scriptedCallback = "onPartitionsRevoked"
 
 // callback returns the length of a rebalance callback, or 0 if the client has none.
-func (s *setup) callback(key string, d random.Distribution) time.Duration {
-	if slices.Contains(profileOf(s.plan).Inert, key) {
+func (s *setup) callback(d random.Distribution) time.Duration {
+	if !remedy.HasCallbacks(s.plan) {
 		return 0
 	}
 	return rare(d)
@@ -352,7 +352,7 @@ func (s *setup) callback(key string, d random.Distribution) time.Duration {
 
 // longCallback reports a callback that outlasts max.poll.interval.ms, or the rebalance timeout of a client that has none.
 func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
-	key, limit, need := maxPollInterval, s.plan.Config.MaxPollInterval, s.callback("on-revoke", d)
+	key, limit, need := maxPollInterval, s.plan.Config.MaxPollInterval, s.callback(d)
 	if !s.watchesPolls() {
 		// pollIntervalBelowRejoin covers the regular callbacks of an eager member.
 		cooperativeRevoke := what == "on-revoke" && assignors.Cooperative(s.plan.Config.Assignors)

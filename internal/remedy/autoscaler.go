@@ -36,7 +36,7 @@ func (x Subject) AutoscalerFlaw(f *scenario.Fleet) answer.FixID {
 	sized := len(Fleets(x.Scenario, x.Group.Name)) == 1 && CanCarryLoad(x.Scenario, f)
 	switch {
 	case !ScalesDown(f) || f.Autoscaler.ScaleDown.Select == "disabled":
-	case sized && x.SteadyReplicas() > 0 && MinimumLoad(x.Scenario, f) >= 1:
+	case sized && x.MinimumIsTooLow():
 		return answer.RaiseMinimum
 	case sized && x.LagThreshold() > 0:
 		return answer.RaiseLagThreshold
@@ -74,6 +74,11 @@ func (x Subject) SteadyReplicas() int {
 		return 0
 	}
 	return replicas
+}
+
+// MinimumIsTooLow reports whether an autoscaler's minimum cannot carry the steady load, and a higher one can.
+func (x Subject) MinimumIsTooLow() bool {
+	return x.SteadyReplicas() > 0 && MinimumLoad(x.Scenario, x.Fleet()) >= 1
 }
 
 // LagThreshold returns a threshold per replica at which the uncommitted records and the callbacks of a rebalance add no replica

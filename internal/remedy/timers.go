@@ -315,10 +315,16 @@ func LongestCallback(f *scenario.Fleet) time.Duration {
 
 // Callbacks returns the lengths of a plan's rebalance callbacks. They are 0 for a client that has none.
 func Callbacks(p *consumers.Plan) (revoke, assign random.Distribution) {
-	if profile, _ := consumers.FindProfile(p.Client); slices.Contains(profile.Inert, "on-revoke") {
+	if !HasCallbacks(p) {
 		return random.Distribution{}, random.Distribution{}
 	}
 	return p.OnRevoke, p.OnAssign
+}
+
+// HasCallbacks reports whether a plan's client calls the application in a rebalance.
+func HasCallbacks(p *consumers.Plan) bool {
+	profile, _ := consumers.FindProfile(p.Client)
+	return !slices.Contains(profile.Inert, "on-revoke")
 }
 
 // Mean integrates a distribution's quantiles, which also covers caps. The steps get finer towards the tail, where rare values can

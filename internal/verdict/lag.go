@@ -115,7 +115,7 @@ func (g *group) withAutoscaler(f *answer.Finding) *answer.Finding {
 
 // withToleratedLag adds to a finding about a backlog that the autoscaler needs it to keep enough pods.
 func (g *group) withToleratedLag(f *answer.Finding) *answer.Finding {
-	if g.subject(nil).SteadyReplicas() == 0 || remedy.MinimumLoad(g.report.Input, g.fleets[0]) < 1 {
+	if !g.subject(nil).MinimumIsTooLow() {
 		return f
 	}
 	f.Cause = append(f.Cause, fmt.Sprintf("The autoscaler's minimum cannot carry the load, and it runs one pod per %s records of lag.",
