@@ -99,7 +99,7 @@ func TestTheTimeWithoutMembersRanksLoggedFaults(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, stall := range []string{"70s", "3m"} {
-		saveLog(t, "kafka = \"3\"\nbrokers.count = 3\n"+underLoad(35), fleetOf("kafkajs", 5, "0s", false),
+		saveLog(t, "kafka = \"3\"\nbrokers.count = 3\n"+lightLoad(35), fleetOf("kafkajs", 5, "0s", false),
 			eventAt("8m", "stall", `who = "app"`, fmt.Sprintf("for = %q", stall))+
 				eventAt("22m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "2m"`))
 

@@ -21,7 +21,7 @@ func TestTuneHintsAtAShorterSessionOnlyIfItSavesDowntime(t *testing.T) {
 func TestTuneOffersKafkaGoNoLongerSessionForANetworkFault(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(40), fleetOf("kafka-go", 5, "100ms", false),
+	saveApp(t, lightLoad(40), fleetOf("kafka-go", 5, "100ms", false),
 		eventAt("8m", "rolling-restart", `who = "app"`, "graceful = false", `down = "6s"`, `gap = "20s"`)+
 			eventAt("31m", "drop", `who = ["app-1", "app-4"]`, `for = "70s"`))
 	screen := screenOf(t, "tune", "app.toml")
@@ -70,7 +70,7 @@ autoscaler = { min = 3, max = 12, lag = 500, stabilization = "30s" }`,
 func TestTuneLeadsWithACauseThatEvictsOnlyInSomeRuns(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(30), fleetOf("kafkajs", 6, "3s", false)+"\nconfig = { sessionTimeout = 60000, retries = 10 }",
+	saveApp(t, lightLoad(30), fleetOf("kafkajs", 6, "3s", false)+"\nconfig = { sessionTimeout = 60000, retries = 10 }",
 		eventAt("10m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "40s"`))
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "; 0 healthy evictions")
 	wantAll(t, screenOf(t, "tune", "app.toml"), `FIX THE CAUSE: try "close the consumer on exit" first; some runs also evict`)
@@ -90,7 +90,7 @@ func TestAnOutageFromFailedWritesOutranksAShorterOne(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for length, headline := range map[string]string{"3m": "BROKER ERROR:", "5m": "BROKER ERROR:", "50s": "EVICTION:"} {
-		saveLog(t, underLoad(40)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "go", false),
+		saveLog(t, lightLoad(40)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "go", false),
 			eventAt("6m", "rolling-restart", `who = "app"`, "graceful = false", `down = "4s"`, `gap = "20s"`)+
 				eventAt("24m", "slow-append", `append = "8s"`, `for = "`+length+`"`)+eventAt("24m30s", "scale", `who = "app"`, "to = 5"))
 		wantAll(t, screenOf(t, "analyze", "server.log"), headline, "offsets")
@@ -126,7 +126,7 @@ func TestALesserFailoverKeepsItsCaveatAboutCommits(t *testing.T) {
 func TestAnOOMKillDoesNotExplainADeploymentWithoutClose(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(45), fleetOf("kafka-go", 5, "go", false)+"\npod.kind = \"deployment\"",
+	saveApp(t, lightLoad(45), fleetOf("kafka-go", 5, "go", false)+"\npod.kind = \"deployment\"",
 		eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "40s"`)+
 			eventAt("22m", "kill", `who = "app-2"`, `every = "3m"`, "times = 5", `cause = "out-of-memory"`))
 	wantAll(t, screenOf(t, "run", "app.toml"), "caused 5 of the 10 exits", "Find what fills the memory", "call Reader.Close on SIGTERM")
@@ -135,7 +135,7 @@ func TestAnOOMKillDoesNotExplainADeploymentWithoutClose(t *testing.T) {
 func TestALongerSessionThatDodgesAHangDoesNotHideIt(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(45), fleetOf("java-2.8", 6, "0s", false)+"\nconfig.max.poll.interval.ms = 600000",
+	saveApp(t, lightLoad(45), fleetOf("java-2.8", 6, "0s", false)+"\nconfig.max.poll.interval.ms = 600000",
 		eventAt("4m", "pause", `who = "app-2"`, `for = "25s"`, `every = "9m"`, "times = 4")+eventAt("20m", "stall", `who = "app-5"`, `for = "2h"`))
 	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "Cause Stall (app-5)", "session.timeout.ms=45000")
 }
@@ -152,7 +152,7 @@ func TestAScaleUpAfterACoordinatorMoveHasItsOwnTime(t *testing.T) {
 func TestStaticMembershipIsNoAdviceForAPodInAScriptedCrashLoop(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(25), fleetOf("sarama", 5, "go", false)+"\npod.kind = \"statefulset\"",
+	saveApp(t, lightLoad(25), fleetOf("sarama", 5, "go", false)+"\npod.kind = \"statefulset\"",
 		eventAt("6m", "crash-loop", `who = "app-3"`, `up = "40s"`, `until = "21m"`))
 	screen := screenOf(t, "run", "app.toml")
 	wantAll(t, screen, "back-off soon outlasts the session timeout")

@@ -18,7 +18,7 @@ func TestALongerSessionComesWithWhatAvoidsStaleMembers(t *testing.T) {
 		{"streams", "\npod.kind = \"statefulset\"\nconfig.restore-time = \"40s\"", "also make this client leave the group on close", "LEAVE_GROUP"},
 		{"kafkajs", "", "also raise retry.retries to 10", "retries: 10"},
 	} {
-		saveApp(t, underLoad(20), fleetOf(c.client, 4, "8s", false)+c.more, eventAt("8m", "pause", `who = "app-3"`, `for = "50s"`))
+		saveApp(t, lightLoad(20), fleetOf(c.client, 4, "8s", false)+c.more, eventAt("8m", "pause", `who = "app-3"`, `for = "50s"`))
 
 		wantAll(t, screenOf(t, "run", "app.toml"), c.byRun)
 		screen := screenOf(t, "tune", "app.toml")
@@ -30,7 +30,7 @@ func TestALongerSessionComesWithWhatAvoidsStaleMembers(t *testing.T) {
 func TestTuneAsksForTheCauseBeforeASecondSearch(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(40), fleetOf("java-3.9", 6, "jvm", false), eventAt("6m", "restart", `who = "app-1"`, "graceful = false", `down = "2m"`)+
+	saveApp(t, lightLoad(40), fleetOf("java-3.9", 6, "jvm", false), eventAt("6m", "restart", `who = "app-1"`, "graceful = false", `down = "2m"`)+
 		eventAt("18m", "stall", `who = "app-5"`, `for = "8m"`)+eventAt("19m", "scale", `who = "app"`, "to = 8"))
 
 	screen := screenOf(t, "tune", "app.toml")
@@ -91,7 +91,7 @@ func TestARollingRestartWithoutCloseIsNotNamedACrash(t *testing.T) {
 	t.Chdir(t.TempDir())
 	writes := eventAt("6m", "slow-append", `append = "8s"`, `for = "4m"`)
 	for do, want := range map[string]string{"rolling-restart": "restart without close (app-", "restart": "crash (app-"} {
-		saveApp(t, underLoad(35), fleetOf("kafka-go", 4, "go", false), writes+eventAt("20m", do, `who = "app"`, "graceful = false", `down = "5s"`))
+		saveApp(t, lightLoad(35), fleetOf("kafka-go", 4, "go", false), writes+eventAt("20m", do, `who = "app"`, "graceful = false", `down = "5s"`))
 
 		wantAll(t, screenOf(t, "run", "app.toml"), want)
 	}
@@ -101,10 +101,10 @@ func TestOnlyASlowCoordinatorLoadCallsForCompaction(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	crash := eventAt("6m", "broker-restart", `broker = "coordinator(app)"`, `down = "40s"`, "graceful = false")
-	saveApp(t, underLoad(15)+"\nbrokers = { count = 3, load = \"50s\" }", fleetOf("kafka-go", 4, "go", false), crash)
+	saveApp(t, lightLoad(15)+"\nbrokers = { count = 3, load = \"50s\" }", fleetOf("kafka-go", 4, "go", false), crash)
 	wantAll(t, screenOf(t, "run", "app.toml"), "compacted")
 
-	saveApp(t, underLoad(15)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "go", false), crash)
+	saveApp(t, lightLoad(15)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "go", false), crash)
 	for command, want := range map[string]string{"run": "If one crashed", "tune": "because the client gives up its member ID"} {
 		screen := screenOf(t, command, "app.toml")
 		wantAll(t, screen, want)
@@ -220,7 +220,7 @@ func TestReproduceSaysToRestartARefusedConsumer(t *testing.T) {
 func TestTuneSaysWhyItWaitsOutNoLongDropBesideAnotherCause(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(30), fleetOf("kafka-python", 5, "2s", false),
+	saveApp(t, lightLoad(30), fleetOf("kafka-python", 5, "2s", false),
 		eventAt("4m", "crash-loop", `who = "app-2"`, `up = "50s"`, `until = "12m"`)+eventAt("20m", "drop", `who = "app-4"`, `for = "70s"`))
 
 	screen := screenOf(t, "tune", "app.toml")
@@ -232,7 +232,7 @@ func TestTuneSaysWhyItWaitsOutNoLongDropBesideAnotherCause(t *testing.T) {
 func TestRunSaysWhichLesserFaultEvictedHealthyMembers(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(20)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "2s", false),
+	saveApp(t, lightLoad(20)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "2s", false),
 		eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "40s"`)+
 			eventAt("10m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "45s"`))
 

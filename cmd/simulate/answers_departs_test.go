@@ -103,7 +103,7 @@ func TestTuneShowsTheRestoreAfterALostStreamsInstance(t *testing.T) {
 	t.Chdir(t.TempDir())
 	outage := func(row, fleet, event string) time.Duration {
 		t.Helper()
-		saveApp(t, underLoad(120), fleet, event)
+		saveApp(t, lightLoad(120), fleet, event)
 		screen := screenOf(t, "tune", "app.toml", "--verbose")
 		wantNone(t, screen, "A static member that does not return")
 		_, figures, _ := strings.Cut(screen, row+" ")

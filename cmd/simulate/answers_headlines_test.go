@@ -57,7 +57,7 @@ func TestFailedWritesOutweighAChangeDuringThem(t *testing.T) {
 			eventAt(at, "rollout", `who = "app"`, `kind = "statefulset"`),
 			eventAt(at, "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "15s"`),
 		}[draw.IntN(2)]
-		saveApp(t, underLoad(12), fleetOf(client, 4, "1s", false)+"\npod = {}", events)
+		saveApp(t, lightLoad(12), fleetOf(client, 4, "1s", false)+"\npod = {}", events)
 
 		if cause, _, _ := strings.Cut(screenOf(t, "run", "app.toml", "--no-verify"), " Impact "); !strings.Contains(cause, "__consumer_offsets") {
 			t.Errorf("%s: %s\nfor\n%s", client, cause, events)

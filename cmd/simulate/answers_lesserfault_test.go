@@ -227,7 +227,7 @@ func TestAKilledStreamsInstanceNeedsStandbysNotClose(t *testing.T) {
 func TestTuneEndsAHangThatMakesJoinsTimeOut(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(40), fleetOf("java", 5, "0s", false)+"\nper-record = \"8ms\"\nconfig.max.poll.interval.ms = \"20m\"",
+	saveApp(t, lightLoad(40), fleetOf("java", 5, "0s", false)+"\nper-record = \"8ms\"\nconfig.max.poll.interval.ms = \"20m\"",
 		eventAt("9m", "stall", `who = "app-1"`, `for = "2h"`)+eventAt("12m", "scale", `who = "app"`, "to = 6"))
 
 	screen := screenOf(t, "run", "app.toml")

@@ -73,7 +73,7 @@ func TestEveryCommandAllowsForRejectedConsumers(t *testing.T) {
 		events += eventAt(fmt.Sprintf("%dm", 5+i), "restart", fmt.Sprintf(`who = "app-%d"`, i+1), `down = "3s"`, `client = "franz-go"`)
 	}
 	events += eventAt("12m", "restart", `who = ["app-1", "app-2", "app-3"]`, `down = "3s"`, `client = "sarama"`)
-	saveLog(t, underLoad(20), fleetOf("sarama", 4, "0s", false), events)
+	saveLog(t, lightLoad(20), fleetOf("sarama", 4, "0s", false), events)
 
 	wantAll(t, screenOf(t, "analyze", "server.log"), "INCONSISTENT_GROUP_PROTOCOL")
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "INCONSISTENT_GROUP_PROTOCOL")

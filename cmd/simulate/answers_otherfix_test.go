@@ -118,7 +118,7 @@ func TestRunSaysWhenARepeatedFaultBegan(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for do, verb := range map[string]string{"stall": "stalled", "pause": "paused"} {
-		saveApp(t, underLoad(25), fleetOf("kafkajs", 3, "1s", false),
+		saveApp(t, lightLoad(25), fleetOf("kafkajs", 3, "1s", false),
 			eventAt("4m", do, `who = "app-1"`, `for = "40s"`)+eventAt("12m", do, `who = "app-1"`, `for = "2m"`)+
 				eventAt("11m59s", "scale", `who = "app"`, "to = 4"))
 
@@ -163,7 +163,7 @@ func TestLintSetsNoLongerSessionThatProlongsASlowCallback(t *testing.T) {
 func TestTuneStartsWithTheFixForTheCauseWhenItsChangeIsForAnotherFault(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(35), fleetOf("streams", 3, "1s", false)+"\nconfig.restore-time = \"3m\"",
+	saveApp(t, lightLoad(35), fleetOf("streams", 3, "1s", false)+"\nconfig.restore-time = \"3m\"",
 		eventAt("5m", "pause", `who = "app-1"`, `for = "70s"`)+eventAt("18m", "kill", `who = "app-3"`))
 
 	wantAll(t, screenOf(t, "tune", "app.toml"), "then tune again; the settings below prevent evictions that it leaves", "Try num.standby.replicas=1",

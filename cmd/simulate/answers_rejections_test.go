@@ -43,7 +43,7 @@ func TestRunSaysThatDowntimeOmitsTheWaitForCommitsInAStuckRebalance(t *testing.T
 func TestTuneSaysThatItDoesNotWaitForAServiceThatIsDown(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(16), fleetOf("spring", 3, "0s", false), eventAt("4m", "stall", `who = "app"`, `for = "6m30s"`, `cause = "dependency"`))
+	saveApp(t, lightLoad(16), fleetOf("spring", 3, "0s", false), eventAt("4m", "stall", `who = "app"`, `for = "6m30s"`, `cause = "dependency"`))
 
 	screen := screenOf(t, "tune", "app.toml")
 	wantAll(t, screen, "A longer timeout avoids them, but only waits for the service that is down")

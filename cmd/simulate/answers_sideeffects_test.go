@@ -15,7 +15,7 @@ func TestStaticMembershipIsNoFixForAHangThatARestartMeets(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, client := range []string{"kafka-python", "java", "librdkafka"} {
-		saveApp(t, underLoad(25), fleetOf(client, 4, "3s", false),
+		saveApp(t, lightLoad(25), fleetOf(client, 4, "3s", false),
 			eventAt("5m", "stall", `who = "app-4"`, `for = "9m"`)+eventAt("6m", "restart", `who = "app-1"`, `down = "10s"`))
 		wantAll(t, screenOf(t, "tune", "app.toml", "--verbose"), "Static membership gains only while the events overlap")
 	}
@@ -24,7 +24,7 @@ func TestStaticMembershipIsNoFixForAHangThatARestartMeets(t *testing.T) {
 func TestTuneAdvisesNoRolloutWhileOffsetsWritesAreSlow(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, client := range testenv.Sample([]string{"sarama", "kafka-python-2.0"}) {
-		saveApp(t, underLoad(20), fleetOf(client, 4, "0s", false), eventAt("10m", "slow-append", `append = "8s"`, `for = "4m"`))
+		saveApp(t, lightLoad(20), fleetOf(client, 4, "0s", false), eventAt("10m", "slow-append", `append = "8s"`, `for = "4m"`))
 		screen := screenOf(t, "tune", "app.toml")
 		wantAll(t, screen, "FIX THE CAUSE", "repair the brokers before you apply", "Result No more healthy evictions in a 10s network drop")
 		wantNone(t, screen, "--apply")
@@ -111,7 +111,7 @@ func TestAShorterSessionIsNoAdviceForStaticMembersThatReturnLate(t *testing.T) {
 func TestALongerSessionForAPauseWaitsUntilAHangIsFixed(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(45), fleetOf("spring", 6, "15s", false)+"\npod.kind = \"deployment\"",
+	saveApp(t, lightLoad(45), fleetOf("spring", 6, "15s", false)+"\npod.kind = \"deployment\"",
 		eventAt("10m", "stall", `who = "app-2"`, `for = "8m"`)+eventAt("11m", "rollout", `who = "app"`, `kind = "deployment"`)+
 			eventAt("35m", "pause", `who = "any(app)"`, `for = "55s"`))
 	screen := screenOf(t, "tune", "app.toml")
@@ -122,7 +122,7 @@ func TestALongerSessionForAPauseWaitsUntilAHangIsFixed(t *testing.T) {
 func TestTuneNamesAHarmThatIsNoDowntime(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(20)+"\nbrokers = { count = 3, load = \"80s\" }", fleetOf("java", 4, "0s", false),
+	saveApp(t, lightLoad(20)+"\nbrokers = { count = 3, load = \"80s\" }", fleetOf("java", 4, "0s", false),
 		eventAt("10m", "broker-restart", `broker = "coordinator(app)"`, `down = "5m"`, "graceful = false"))
 	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "In the scenario, app had no coordinator for 1m2")
 }
@@ -144,7 +144,7 @@ func TestTheOutageOfAFailoverIncludesTheWholeLoad(t *testing.T) {
 func TestAddedPartitionsCountInTheDowntimePerPartition(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(25), fleetOf("kafka-go", 4, "0s", false), eventAt("5m", "partitions", `topic = "t"`, "count = 24"))
+	saveApp(t, lightLoad(25), fleetOf("kafka-go", 4, "0s", false), eventAt("5m", "partitions", `topic = "t"`, "count = 24"))
 	if screen := screenOf(t, "tune", "app.toml"); !regexp.MustCompile(`in an average run (9m5|10m0)`).MatchString(screen) {
 		t.Errorf("half of the partitions wait 20m, so want about 10m in\n%s", screen)
 	}

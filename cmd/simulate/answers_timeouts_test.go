@@ -194,7 +194,7 @@ func TestAnInventedReturnAddsNoStuckRebalance(t *testing.T) {
 
 func TestDiffSaysThatDowntimeOmitsTheRetriesOfKafkajs(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveApp(t, "brokers.count = 3\n"+underLoad(10), fleetOf("kafkajs", 4, "0s", false),
+	saveApp(t, "brokers.count = 3\n"+lightLoad(10), fleetOf("kafkajs", 4, "0s", false),
 		eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "43s"`))
 
 	wantAll(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.config.retries=10"), "Downtime omits that wait")

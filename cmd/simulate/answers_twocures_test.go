@@ -54,7 +54,7 @@ func TestTuneDoesNotAskToCompareASettingThatRunFindsUseless(t *testing.T) {
 func TestTunePostponesALongerTimeoutUntilTheCrashLoopHasEnded(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, underLoad(25), fleetOf("sarama", 5, "0s", false),
+	saveApp(t, lightLoad(25), fleetOf("sarama", 5, "0s", false),
 		eventAt("6m", "crash-loop", `who = "app-3"`, `up = "70s"`, `down = "20s"`, `until = "16m"`))
 
 	wantAll(t, screenOf(t, "tune", "app.toml"), "Remains No acceptable timeout", "(safety floor)", "end the crash loop and tune again")

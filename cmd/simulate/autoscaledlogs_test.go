@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -18,6 +19,10 @@ per-record = "5ms"
 pod.kind = "deployment"
 autoscaler = { min = 3, max = %d, lag = 500 }`, client, 3+more)
 }
+
+// lightLoad is for tests that need records, but no particular rate. The models of kafka-go, kafkajs and Streams take an
+// event or more for each record, so tune needs a minute for them with underLoad.
+func lightLoad(minutes int) string { return strings.Replace(underLoad(minutes), "200/s", "12/s", 1) }
 
 func underLoad(minutes int) string {
 	return fmt.Sprintf("duration = \"%dm\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"200/s\" }]", minutes)

@@ -12,7 +12,7 @@ import (
 func TestAKafkajsStallIsTimeWithoutHeartbeats(t *testing.T) {
 	t.Chdir(t.TempDir())
 	stall := eventAt("5m", "stall", `who = "app-2"`, `for = "50s"`, "per-day = 1")
-	saveLog(t, loadedTopic, fleetOf("kafkajs", 3, "0s", false)+"\nconfig.fromBeginning = true", stall)
+	saveLog(t, lightLoad(20), fleetOf("kafkajs", 3, "0s", false)+"\nconfig.fromBeginning = true", stall)
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "await heartbeat() during it")
 	wantAll(t, screenOf(t, "show", "app.toml"), `auto.offset.reset = "earliest"`)
 	testenv.Long(t)

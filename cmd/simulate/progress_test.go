@@ -84,7 +84,7 @@ func TestASweepWeighsTheLongerWait(t *testing.T) {
 func TestAnOutageWithoutARebalanceIsNotTracedToOne(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveLog(t, loadedTopic, fleetOf("kafka-go", 3, "0s", false), eventAt("4m", "partitions", `topic = "t"`, "count = 12"))
+	saveLog(t, strings.Replace(loadedTopic, "80/s", "12/s", 1), fleetOf("kafka-go", 3, "0s", false), eventAt("4m", "partitions", `topic = "t"`, "count = 12"))
 	expect(t, "downtime(app) < 2m")
 	screen := flatOutput("check", "app.toml")
 	wantAll(t, screen, "no rebalance was in progress", "WatchPartitionChanges")

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -87,12 +88,12 @@ func TestAdviceForAStatefulScaleDownCountsRollouts(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const fleet = "count = 4\nclient = \"streams\"\nconfig.restore-time = \"3m\"\nboot = \"20s\"\nper-record = \"10ms\"\npod.kind = "
 	scaleDown := eventAt("5m", "scale", `who = "app"`, "to = 3")
-	saveApp(t, anHourAt("100/s"), fleet+`"deployment"`, scaleDown)
+	saveApp(t, anHourAt("12/s"), fleet+`"deployment"`, scaleDown)
 	for _, command := range []string{"run", "tune"} {
 		wantAll(t, flatOutput(command, "app.toml", "--verbose"), "to a default rollout")
 		wantNone(t, flatOutput(command, "app.toml"), "persistent volume", "LEAVE_GROUP")
 	}
-	saveApp(t, anHourAt("100/s"), fleet+`"statefulset"`, scaleDown)
+	saveApp(t, anHourAt("12/s"), fleet+`"statefulset"`, scaleDown)
 	wantAll(t, flatOutput("run", "app.toml"), "--set-b fleet.app.config.num.standby.replicas=1")
 }
 
@@ -120,7 +121,7 @@ func TestTuneKnowsWhenSmallerBatchesSatisfyTheProbe(t *testing.T) {
 func TestCommandsNameAMinimumBelowTheLoad(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveApp(t, anHourAt("20/s"), "count = 2\nclient = \"spring\"\nconfig.concurrency = 3\nper-record = \"300ms\"\nboot = \"30s\"\n"+
+	saveApp(t, strings.Replace(anHourAt("20/s"), "1h", "20m", 1), "count = 2\nclient = \"spring\"\nconfig.concurrency = 3\nper-record = \"300ms\"\nboot = \"30s\"\n"+
 		"pod = {}\nautoscaler = { min = 1, max = 12, lag = 100 }", "")
 	for _, command := range []string{"run", "tune"} {
 		wantAll(t, flatOutput(command, "app.toml"), "Raise the autoscaler's minimum")
