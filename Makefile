@@ -11,9 +11,22 @@ test:
 	go test ./...
 
 # Adds the long replays and searches, and the tests in a browser, whose driver is slow to compile.
+# The command's tests take longest. They change the working directory, so only separate processes can run them in parallel.
+LONG = SIMULATE_TEST_ALL=1 go test -timeout 90m
+FIRST_HALF = '^Test[A-O]'
+.PHONY: long-packages long-command-1 long-command-2
 test-all:
-	SIMULATE_TEST_ALL=1 go test -timeout 90m ./...
-	SIMULATE_TEST_ALL=1 go test -timeout 60m -tags browser ./internal/browser
+	$(MAKE) -k -j3 long-packages long-command-1 long-command-2
+	$(LONG) -tags browser ./internal/browser
+
+long-packages:
+	$(LONG) $$(go list ./... | grep -v '/cmd/simulate$$')
+
+long-command-1:
+	$(LONG) ./cmd/simulate -run $(FIRST_HALF)
+
+long-command-2:
+	$(LONG) ./cmd/simulate -skip $(FIRST_HALF)
 
 # The race detector makes a simulation about ten times slower, so it gets the tests that start goroutines in different
 # ways, and not the tables of answers that repeat them. internal/runner runs every client model in parallel.
