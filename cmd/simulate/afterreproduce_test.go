@@ -101,6 +101,7 @@ func TestNoCommandSoftensACrashLoopFirst(t *testing.T) {
 }
 
 func TestTuneNamesTheExpectationsThatItsChangeOutdates(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, twelvePartitions, "count = 3\nconfig.session.timeout.ms = 10000", eventAt("2m", "pause", `who = "app-2"`, `for = "20s"`)+
 		"[[expect]]\nthat = \"evictions(app) == 1\"\n[[expect]]\nthat = \"members(app) == 3\"\n")

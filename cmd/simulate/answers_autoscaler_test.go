@@ -17,6 +17,7 @@ func atItsMinimum(client string, least int, perRecord, autoscaler string) string
 }
 
 func TestLintNamesTheAutoscalerSettingThatRunTries(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const dips = `demand = [{ at = "1m", members = 6 }, { at = "3m", members = 2 }, { at = "5m", members = 6 }, ` +
 		`{ at = "7m", members = 2 }, { at = "9m", members = 6 }, { at = "11m", members = 2 }]`

@@ -43,6 +43,7 @@ func TestLintBlamesRareHeartbeatsForAShortPause(t *testing.T) {
 
 // The test follows the printed steps, and no consumer may fail in them.
 func TestOnlyTheClientsThatCannotMixAssignorsStop(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const cooperative = `config.partition.assignment.strategy = "cooperative-sticky"`
 	const script = "[[fleet]]\nname = \"script\"\ngroup = \"app\"\nclient = \"kafka-python\"\ntopics = [\"t\"]\ncount = 2\n"

@@ -85,6 +85,7 @@ func TestCheckNamesAnIgnoredEnforcement(t *testing.T) {
 }
 
 func TestACostThatRunsOmitIsStated(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, busyTopic, fleetOf("kafka-go", 3, "0s", false)+"\nper-record = \"1ms\"", "")
 	wantAll(t, screenOf(t, "run", "app.toml"), "POSSIBLE OVERLOAD", "Set CommitInterval")

@@ -37,6 +37,7 @@ func TestTheHeadlineCountsNoCrashAsAHealthyEviction(t *testing.T) {
 }
 
 func TestAStallIsLocatedInTheLibrarysOwnTerms(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for client, place := range map[string]string{"kafkajs": "eachMessage", "sarama": "ConsumeClaim", "java": "the application's poll loop"} {
 		saveApp(t, underLoad(20), fleetOf(client, 4, "0s", false), eventAt("5m", "stall", `who = "app-4"`, `for = "8m"`))

@@ -115,6 +115,7 @@ func TestASlowShutdownIsNotChargedToTheStartup(t *testing.T) {
 }
 
 func TestLatencyUnderASecondCanBeTheCause(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	writes := eventAt("1m", "slow-append", `append = "900ms"`, `for = "25m"`)
 	for _, c := range []struct{ broker, fleet, event, want string }{

@@ -61,6 +61,7 @@ func TestAStalledStaticMemberOfAConsumerGroupBlocksNoOne(t *testing.T) {
 
 // The old pods have stopped long before the join phase ends, so no assignor keeps their partitions consumed.
 func TestCooperativeRebalancingDoesNotHelpNewInstanceIDs(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(20), fleetOf("java", 4, "15s", true)+"\nconfig.session.timeout.ms = 300000", rolloutOf("deployment"))
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
@@ -71,6 +72,7 @@ func TestCooperativeRebalancingDoesNotHelpNewInstanceIDs(t *testing.T) {
 }
 
 func TestAnOptionKeepsItsLetter(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, "duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"40/s\" }]",
 		fleetOf("spring", 4, "25s", false)+"\nper-record = \"50ms\"\npod.liveness = { initial-delay = \"40s\", poll-within = \"60s\" }",
@@ -81,6 +83,7 @@ func TestAnOptionKeepsItsLetter(t *testing.T) {
 }
 
 func TestReproduceStatesWhatNoFlagGave(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	given := []string{
 		"reproduce", "server.log", "--client", "java", "--set", "partitions=12", "--set", "session.timeout.ms=3m",
@@ -145,6 +148,7 @@ autoscaler = { min = 2, max = 10, lag = 100, stabilization = "30s" }`
 }
 
 func TestTuneDoesNotEndorseALongSessionThatNoPauseNeeds(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, twelveMinutes, "count = 3\nstatic = true\nconfig.session.timeout.ms = 300000",
 		eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "8m"`, "per-day = 1"))

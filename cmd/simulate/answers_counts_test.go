@@ -100,6 +100,7 @@ func TestAProbeRestartsAPodOnceForAllItsThreads(t *testing.T) {
 
 // With a shared client ID, a join during failed writes does not show that a process restarted.
 func TestFailedWritesKeepTheDoubtAboutASharedClientID(t *testing.T) {
+	testenv.Long(t)
 	for _, seed := range []uint64{146000152, 146000261, 146000496} {
 		planted := drawn.Plant(seed)
 		for _, b := range checkPlanted(t, planted, seed, asInProduction(seed, planted.Client)).breaches {

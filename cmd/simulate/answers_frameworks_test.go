@@ -21,6 +21,7 @@ func saveSinkLog(t *testing.T, workers, tasks int, events string) {
 }
 
 func TestOurBrokerLogRevealsTheFramework(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, kafka := range []string{"3", "4"} {
 		for client, want := range map[string]string{

@@ -53,6 +53,7 @@ func TestACrashLongBeforeADeploymentIsNoPartOfIt(t *testing.T) {
 }
 
 func TestAPodThatHangsInADeploymentKeepsThatCandidate(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(25), fleetOf("kafkajs", 4, "10s", false)+"\npod = {}",
 		eventAt("10m", "rollout", `who = "app"`, `kind = "deployment"`)+eventAt("9m55s", "stall", `who = "app-1"`, `for = "200s"`))

@@ -50,6 +50,7 @@ func TestAScenarioDoesNotCallAStandInTheFault(t *testing.T) {
 }
 
 func TestACountOfEventsSaysWhatItCovers(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	drop := func(at string) string { return eventAt(at, "drop", `who = "app-2"`, `for = "90s"`) }
 	saveLog(t, "duration = \"3h\"\ntopic = [{ name = \"t\", partitions = 12 }]", fleetOf("java", 4, "0s", false),

@@ -31,6 +31,7 @@ func TestShutdownsDoNotShortenThePollIntervalThatLaterLeavesShow(t *testing.T) {
 }
 
 func TestAGivenSettingRulesOutTheLibrariesThatLackIt(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	crash := eventAt("2m", "kill", `who = "app-1"`)
 	saveLog(t, underLoad(5), fleetOf("kafkajs", 3, "0s", false), crash)

@@ -141,6 +141,7 @@ pod.kind = "statefulset"`
 
 // The pauses start the rebalance that the stall blocks, so their fix can beat every fix for the stall.
 func TestRunShowsAnOptionThatBeatsTheOneToTry(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(45), fleetOf("java-2.8", 6, "0s", false)+"\nper-record = \"8ms\"",
 		eventAt("4m", "pause", `who = "app-2"`, `for = "14s"`, `every = "4m"`, `until = "40m"`)+
@@ -236,6 +237,7 @@ func TestTuneEndsAHangThatMakesJoinsTimeOut(t *testing.T) {
 }
 
 func TestTheFirstScreenNamesTheOptionThatSkipsNoRecord(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(25), fleetOf("librdkafka", 6, "0s", false)+"\nconfig.group.protocol = \"consumer\"",
 		eventAt("7m", "partitions", `topic = "t"`, "count = 24")+eventAt("15m", "drop", `who = ["app-2", "app-5"]`, `for = "100s"`))

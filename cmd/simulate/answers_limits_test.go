@@ -75,6 +75,7 @@ func TestBystandersOfACooperativeRebalanceHaveNoDowntime(t *testing.T) {
 }
 
 func TestStreamsKeysAreTakenOrNamed(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	save(t, "streams.properties", "application.id=app\nprocessing.guarantee=exactly_once_v2\nacceptable.recovery.lag=9223372036854775807\n")
 	screenOf(t, "init", "app.toml", "--from", "streams.properties")

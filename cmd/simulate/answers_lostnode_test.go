@@ -72,6 +72,7 @@ func TestALongerSessionIsNoAdviceBesideExitsWithoutLeaveGroup(t *testing.T) {
 }
 
 func TestALongerSessionIsNoAdviceForARestartBesideAHang(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(30), "client = \"librdkafka\"\ncount = 6\nconfig = { group.protocol = \"consumer\", max.poll.interval.ms = 120000 }",
 		eventAt("5m", "stall", `who = "app-2"`, `for = "4m"`)+

@@ -46,6 +46,7 @@ autoscaler = { min = 4, max = 10, stabilization = "30s", demand = [
 
 // The log shows only that the old pods stopped at some time in the wait. With a late guess, they would consume until then.
 func TestReproduceCreditsNoAssignorWithTheWorkOfKilledPods(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveHangInRollout(t, "java")
 	saveLogOfApp(t)

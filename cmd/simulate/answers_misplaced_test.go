@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 func TestSingleRestartsNeedNoGentlerRollout(t *testing.T) {
@@ -16,6 +18,7 @@ func TestSingleRestartsNeedNoGentlerRollout(t *testing.T) {
 }
 
 func TestLongerSessionIsNoFixForADeadStaticMember(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, halfAnHour, "count = 4\nstatic = true\nconfig.session.timeout.ms = 240000",
 		eventAt("5m", "restart", `who = "app-2"`, "graceful = false", `down = "6m"`))
@@ -23,6 +26,7 @@ func TestLongerSessionIsNoFixForADeadStaticMember(t *testing.T) {
 }
 
 func TestPodsKilledInTheirCallbackNeedNoFullStop(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, twelveMinutes, fleetOf("librdkafka", 4, "3s", false)+"\non-revoke = \"40s\"", rolloutOf("deployment"))
 	screen := flatOutput("tune", "app.toml")
@@ -38,6 +42,7 @@ func halfAnHourAt(rate int) string {
 const slowFullBatch = "count = 6\nper-record = \"250ms\"\nconfig.max.poll.records = 200\nconfig.max.poll.interval.ms = 30000"
 
 func TestRunNamesAFullBatchBesideADailyCrash(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, halfAnHourAt(2), slowFullBatch,
 		eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "10s"`, "per-day = 1")+
@@ -63,6 +68,7 @@ func TestLintTakesTheOverrideThatItPrints(t *testing.T) {
 }
 
 func TestStallsThatBlockOnlyEachOthersEvictionsAreTolerated(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	var stalls strings.Builder
 	for i := range 4 {
@@ -75,6 +81,7 @@ func TestStallsThatBlockOnlyEachOthersEvictionsAreTolerated(t *testing.T) {
 }
 
 func TestBacklogOfAStallNeedsSmallerBatches(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, halfAnHourAt(4), "count = 4\nclient = \"kafka-python-2.0\"\nper-record = \"900ms\"",
 		eventAt("3m", "stall", `who = "app-2"`, `for = "10m"`))
@@ -84,6 +91,7 @@ func TestBacklogOfAStallNeedsSmallerBatches(t *testing.T) {
 }
 
 func TestQuickReturnOfAStaticMemberNeedsNoShorterSession(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, twelveMinutes, fleetOf("java", 4, "10s", true)+"\npod = {}", eventAt("2m", "kill", `who = "app-2"`))
 	screen := flatOutput("tune", "app.toml")

@@ -163,6 +163,7 @@ func TestEvictionsThatBeginWithAMigrationNameIt(t *testing.T) {
 }
 
 func TestALogShowsThatARollbackIsIncomplete(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const incomplete = "did not return to the classic protocol"
 	head := "broker.group.consumer.migration.policy = \"upgrade\"\n" + underLoad(20)

@@ -71,6 +71,7 @@ config.session.timeout.ms = 10000`, size),
 }
 
 func TestAnotherFaultsGainIsNoAdviceForASharedStall(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, size := range []int{4, 6} {
 		saveApp(t, underLoad(24), fmt.Sprintf("count = %d\nper-record = \"2ms\"\nconfig.max.poll.interval.ms = 120000", size),
@@ -95,6 +96,7 @@ func TestReproduceSaysThatLeavesFitAScaleDown(t *testing.T) {
 }
 
 func TestTuneNamesTheLimitBelowAGroupsSessionTimeout(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for session, atLimit := range map[string]bool{"45000": true, "60000": false} {
 		saveApp(t, twelveMinutes, "count = 4\nconfig.\"group.protocol\" = \"consumer\"", eventAt("5m", "kill", `who = "app-1"`))

@@ -69,6 +69,7 @@ func TestAnalyzeLinksPollTimeoutsToAStopOfAnyLength(t *testing.T) {
 
 // A broker logs the poll timeout of a hung consumer like a shutdown.
 func TestAnalyzeListsAnUnreplacedLeaveBesideAWorseIncident(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const leave = "shutdown or slow processing"
 	fleet := fleetOf("java", 6, "10s", false) + "\npod.kind = \"deployment\"\nconfig.group.protocol = \"consumer\""

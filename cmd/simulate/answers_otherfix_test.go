@@ -69,6 +69,7 @@ func TestRunNamesAnOverloadBehindAnEmptiedGroup(t *testing.T) {
 }
 
 func TestAnUndecidedOptionHasItsReason(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, underLoad(25), fleetOf("librdkafka", 4, "3s", false)+"\nper-record = \"5ms\"\npod.kind = \"deployment\"",
 		eventAt("5m", "kill", `who = "app-3"`, `every = "150s"`, "times = 6", `cause = "out-of-memory"`))

@@ -122,6 +122,7 @@ func TestThreadsThatExpireTogetherStayInTheirDeployment(t *testing.T) {
 }
 
 func TestReproduceAsksWhyANodeWasLost(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, halfAnHour, "count = 6\nconfig.group.protocol = \"consumer\"",
 		eventAt("8m", "restart", `who = ["app-2", "app-5"]`, "graceful = false", `down = "340s"`))
@@ -129,6 +130,7 @@ func TestReproduceAsksWhyANodeWasLost(t *testing.T) {
 }
 
 func TestALeaveDuringFailedWritesNeedNotBeADeployment(t *testing.T) {
+	testenv.Long(t)
 	const seed = 66000416
 	if c := checkAnswers(t, seed, asInProduction(seed, "kafkajs")); c.breaches != nil {
 		t.Error(c.breaches)

@@ -47,6 +47,7 @@ func TestNoCooperativeAdviceIfAllMembersKeepTimingOut(t *testing.T) {
 
 // The coordinator does not log the new ID of a static member, only the failed write of that ID's timer.
 func TestSlowWritesAreFoundBesideAStaticRollout(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	errorLines, withErrors := regexp.MustCompile(`.* ERROR .*\n`), 0
 	for size := 3; size <= 9; size++ {
@@ -97,6 +98,7 @@ pod = { kind = "deployment", readiness = "none", liveness = { initial-delay = "1
 }
 
 func TestAShorterSessionIsNoCureForACrashLoop(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	save(t, "app.toml", `duration = "50m"
 topic = [{ name = "trades", partitions = 12, rate = "300/s" }]
@@ -120,6 +122,7 @@ pod.kind = "statefulset"`)
 }
 
 func TestDynamicMembershipStatesWhatStreamsNeeds(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const need = "Streams must also leave"
 	saveLog(t, lightTraffic, fleetOf("streams", 4, "5s", true)+"\nconfig.\"session.timeout.ms\" = \"3m\"", rolloutOf("deployment"))
@@ -143,6 +146,7 @@ func TestUnlimitedBatchesGetALimitToTry(t *testing.T) {
 }
 
 func TestALongerGracePeriodNamesTheTimeoutOfSpring(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, "duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"20/s\", backlog = 15000 }]",
 		fleetOf("spring", 6, "15s", false)+"\nper-record = \"150ms\"\nconfig.auto.offset.reset = \"earliest\"\npod.kind = \"deployment\"",
@@ -152,6 +156,7 @@ func TestALongerGracePeriodNamesTheTimeoutOfSpring(t *testing.T) {
 
 // A killed process and one that closes without LeaveGroup leave the same broker log.
 func TestAdviceToLeaveOnExitSaysThatAKilledProcessCannot(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	clientID := regexp.MustCompile(`(app-\d)-([0-9a-f]{8})`)
 	for client, suffix := range map[string]string{"java": "", "streams": "-StreamThread-1-consumer"} {
@@ -227,6 +232,7 @@ func TestRecordsThatAreDeliveredAgainAreNoGain(t *testing.T) {
 
 // The consumers close already. Their last commits wait for the brokers, so some never send LeaveGroup.
 func TestFailedWritesDuringADeploymentNeedNoConsumerFix(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	save(t, "app.toml", `duration = "25m"
 brokers.count = 3

@@ -229,6 +229,7 @@ start.every = "200ms"
 }
 
 func TestLeavesAmongKilledPodsAreShutdowns(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveWideLog(t, "30m", "200/s", fleetOf("librdkafka", 6, "5s", false)+"\non-revoke = \"20s\"\npod.grace = \"10s\"\n"+
 		eventAt("10m", "rollout", `who = "g"`, `kind = "deployment"`))
@@ -238,6 +239,7 @@ func TestLeavesAmongKilledPodsAreShutdowns(t *testing.T) {
 }
 
 func TestAMemberThatNeverReturnsIsNoPauseBesideARestart(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveWideLog(t, "30m", "200/s", fleetOf("franz-go", 6, "0s", false)+withKIP848+"\n"+
 		eventAt("10m", "drop", `who = "g-1"`, `for = "70s"`)+eventAt("18m", "kill", `who = "g-4"`))

@@ -35,6 +35,7 @@ func TestLogsShowWhetherARefusedConsumerIsStillDown(t *testing.T) {
 
 // Members of the consumer protocol join in the order of their boots, and only their instance IDs name them.
 func TestReproduceGivesNoStaticMemberTheNameOfAnother(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, twelveMinutes, fleetOf("java", 6, "spring-boot", true)+withKIP848, eventAt("5m", "kill", `who = "app-2"`))
 

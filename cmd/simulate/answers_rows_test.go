@@ -35,6 +35,7 @@ func TestEveryRowOfATimeoutGivesItsValue(t *testing.T) {
 }
 
 func TestCooperativeHelpsOnlyAnEagerGroup(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, halfAnHour, fleetOf("java", 5, "4s", false),
 		eventAt("12m", "restart", `who = "app-2"`, "graceful = false", `down = "5s"`, `every = "50s"`, "times = 12"))
@@ -47,6 +48,7 @@ func TestCooperativeHelpsOnlyAnEagerGroup(t *testing.T) {
 
 // analyze quotes the first eviction and reproduce the longest. A timeout that is sized for the first would be too short.
 func TestBothCommandsGiveTheRangeOfReturns(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for lengths, wantRange := range map[[3]int]bool{{50, 60, 75}: true, {70, 72, 75}: false} {
 		var pauses string
@@ -98,6 +100,7 @@ func TestLintShortensNoBackOffWithoutRetries(t *testing.T) {
 
 // Brokers log no slow commit. The only sign is then the timer of another offsets partition, which fires every ten minutes.
 func TestAFailedWriteOfTheSameBrokerPointsToSlowCommits(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, client := range []string{"java", "spring", "java-3.9"} {
 		saveLog(t, underLoad(25)+"\nbrokers.count = 3", fleetOf(client, 6, "0s", false)+"\nper-record = \"3ms\"",

@@ -50,6 +50,7 @@ func TestTuneEndsFatalErrorsBesideAFaultWithoutCure(t *testing.T) {
 }
 
 func TestDynamicMembershipIsNoFixForAPauseOrANetworkLoss(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveCrashAndHang(t, "librdkafka")
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
@@ -119,6 +120,7 @@ func TestTuneOffersStableIDsAndDynamicMembersAsAlternatives(t *testing.T) {
 
 // A leave without a reason is either harmless or a hang that costs far more than the coordinator's move.
 func TestReproduceCallsNoFaultLesserThatMayCostMost(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	crash := eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, "graceful = false")
 	for _, client := range []string{"kafka-python", "librdkafka"} {

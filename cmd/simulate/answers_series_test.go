@@ -55,6 +55,7 @@ func TestANewAssignorWaitsForABetterOption(t *testing.T) {
 }
 
 func TestReproduceListsALaterEvictionWithTheSameCandidates(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const config = "\nconfig = { group.protocol = \"consumer\", max.poll.interval.ms = 120000 }"
 	saveLog(t, underLoad(35), fleetOf("librdkafka", 6, "0s", false)+config,
@@ -77,6 +78,7 @@ func TestAllCommandsReportADeploymentThatStopsEveryConsumer(t *testing.T) {
 }
 
 func TestAShortFullStopDoesNotDisplaceLaterEvictions(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(25), fleetOf("java", 4, "0s", false), eventAt("5m", "restart", `who = "app"`, `down = "20s"`)+
 		eventAt("12m", "pause", `who = "app-2"`, `for = "70s"`))

@@ -132,6 +132,7 @@ func TestNoLongerSessionTimeoutIsSafeInACrashLoop(t *testing.T) {
 }
 
 func TestReproduceSaysThatItsTableTakesAnUnexplainedLeaveForAShutdown(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	fleet := fleetOf("librdkafka", 5, "0s", false) + "\nconfig.max.poll.interval.ms = 120000"
 	saveLog(t, underLoad(25), fleet, eventAt("4m", "kill", `who = "app-5"`)+eventAt("13m", "stall", `who = "app-2"`, `for = "200s"`))
@@ -202,6 +203,7 @@ func TestDiffSaysThatDowntimeOmitsTheRetriesOfKafkajs(t *testing.T) {
 }
 
 func TestAScaleUpAfterABrokerRollHasItsOwnTime(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	var events string
 	for broker := 1; broker <= 3; broker++ {
