@@ -174,6 +174,9 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.Detail, f.Also = DetailStays, []FaultKind{FaultPause}
 		f.conclude("It did not return in this log. It is a Streams thread, which sends no LeaveGroup when it closes.",
 			FaultDeployment, FaultCrash, FaultNetwork)
+	case f.Successor == "" && c.returnedUnseen(f, i):
+		f.Also = []FaultKind{FaultCrash} // another process may have taken its place
+		f.conclude("Other lines suggest that it came back, but this log omits the joins.", FaultPause, FaultNetwork, FaultRestart)
 	case f.Successor == "":
 		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
@@ -195,6 +198,27 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.Also = []FaultKind{FaultSlow} // a static member stops its heartbeats at a poll timeout
 	}
 	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && c.mayStopInHandler(f)
+}
+
+// returnedUnseen reports whether a log without joins still points to the return of an evicted member: the group regains its
+// size, or the member's own client ID expires with other member IDs too.
+func (c *classifier) returnedUnseen(f *Fault, i int) bool {
+	if len(c.added) > 0 || slices.ContainsFunc(c.clues, ofKind(logs.Preparing)) {
+		return false
+	}
+	var size int32
+	for _, e := range c.clues[:i] {
+		if e.kind == logs.Completing || e.kind == logs.GroupLoaded {
+			size = e.members
+		}
+	}
+	regainsSize := func(e clue) bool { return e.kind == logs.Completing && size > 0 && e.members >= size }
+	// Members that share a client ID and fail together expire within a heartbeat interval.
+	expiresAgain := func(e clue) bool {
+		sameClient := e.member != f.Member && ClientOf(e.member) == f.Client && !f.hasDefaultID()
+		return e.kind == logs.MemberFailed && sameClient && elapsed(e.at, f.At).Abs() >= LateJoin
+	}
+	return slices.ContainsFunc(c.clues[i:], regainsSize) || slices.ContainsFunc(c.clues, expiresAgain)
 }
 
 // mayStopInHandler reports whether a member's library may send no heartbeats during a slow handler.

@@ -25,6 +25,7 @@ type clue struct {
 	slowPoll   bool // the message blames the poll loop
 	generation int32
 	broker     int32
+	members    int32 // the size of the group, in a line that gives it
 	at         logs.Instant
 	ordered    logs.Instant // in a clientLog: at, or for a line of a stack trace, the last timestamp before it
 	took       time.Duration
@@ -46,7 +47,7 @@ var clueRoom = room{each: 8_000, left: 80_000}
 
 func (c *clues) fromBroker(e *logs.Event, r *room) {
 	one := clue{
-		kind: e.Kind, reason: e.Reason, generation: e.Generation, at: e.At, place: e.Place,
+		kind: e.Kind, reason: e.Reason, generation: e.Generation, members: e.Members, at: e.At, place: e.Place,
 		member: e.Member, name: string(e.Instance), text: e.ClientReason,
 	}
 	switch e.Kind {
