@@ -102,3 +102,14 @@ func TestASketchHasTheSizeBeforeItsEvictions(t *testing.T) {
 		}
 	}
 }
+
+func TestStaticMembershipNamesThePollIntervalThatItRaises(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"4/s\", backlog = 3000 }]",
+		fleetOf("kafka-python", 2, "0s", false)+`
+per-record = "400ms"
+config = { max.poll.interval.ms = 60000, auto.offset.reset = "earliest" }`, "")
+
+	wantAll(t, reproduceOutput(t, "server.log"), "static, 5m session and poll")
+}

@@ -59,12 +59,21 @@ func rowTitle(r *reproduce.Reproduction, f *reproduce.Fix, isToTry, advised bool
 		return brief + ", " + duration.FindString(f.Title)
 	case id == answer.Static && !advised && f.Effect == reproduce.Helps && !several && !strings.Contains(f.Title, ","):
 		return f.Title + ", if IDs stay"
+	case id == answer.Static && raisesPoll(f): // its gain can come from the longer poll interval alone
+		return "static, " + duration.FindString(f.Title) + " session and poll"
 	case id == answer.Dynamic && needsClose(r, *f) && detail == faultdetail.Loop:
 		return "dynamic, unless killed"
 	case mayBeKilled:
 		return cmp.Or(unlessKilled[id], name(f))
 	}
 	return name(f)
+}
+
+// raisesPoll reports whether the session timeout in a fix's title also raises max.poll.interval.ms, under any hypothesis.
+func raisesPoll(f *reproduce.Fix) bool {
+	session := duration.FindString(f.Title)
+	setsPoll := func(change string) bool { return strings.HasSuffix(change, ".max.poll.interval.ms="+session) }
+	return slices.ContainsFunc(f.Outcomes, func(o reproduce.Outcome) bool { return slices.ContainsFunc(o.Set, setsPoll) })
 }
 
 // assumesEager reports whether neither the logs nor the user gave the group's assignor.
