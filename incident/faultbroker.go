@@ -401,7 +401,9 @@ func (c *classifier) left(f *Fault, i int) {
 		}
 		f.Symptom = SymptomPollTimeout
 		f.conclude(f.subject()+" left the group because max.poll.interval.ms expired.", FaultSlow)
-		if f.Successor == "" && own == nil {
+		if unseen := f.Successor == "" && own == nil; unseen && c.returnedUnseen(f, i) {
+			f.Evidence += " " + cameBack
+		} else if unseen {
 			f.Evidence += " This log does not show it returning, so it may be hung."
 		}
 	case strings.Contains(reason, "unsubscribed") && own != nil && c.logOf[f.Successor] == own && own.keptRunning(f):

@@ -159,6 +159,11 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		}
 	case startedBy(reason):
 		f.conclude(back+" Its join reason is that of a new process.", FaultRestart)
+	case f.Successor == "" && c.returnedUnseen(f, i):
+		f.Also = []FaultKind{FaultCrash} // another process may have taken its place
+		if f.conclude(cameBack, FaultPause, FaultNetwork, FaultRestart); f.Symptom == SymptomNotRejoined {
+			f.Kinds, f.Also = []FaultKind{FaultSlow, FaultPause, FaultNetwork}, []FaultKind{FaultRestart, FaultCrash}
+		}
 	case f.Symptom == SymptomNotRejoined && f.Successor == "":
 		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("It did not return in this log.", FaultSlow, FaultCrash, FaultPause)
@@ -174,9 +179,6 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.Detail, f.Also = DetailStays, []FaultKind{FaultPause}
 		f.conclude("It did not return in this log. It is a Streams thread, which sends no LeaveGroup when it closes.",
 			FaultDeployment, FaultCrash, FaultNetwork)
-	case f.Successor == "" && c.returnedUnseen(f, i):
-		f.Also = []FaultKind{FaultCrash} // another process may have taken its place
-		f.conclude("Other lines suggest that it came back, but this log omits the joins.", FaultPause, FaultNetwork, FaultRestart)
 	case f.Successor == "":
 		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
@@ -200,7 +202,9 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && c.mayStopInHandler(f)
 }
 
-// returnedUnseen reports whether a log without joins still points to the return of an evicted member: the group regains its
+const cameBack = "Other lines suggest that it came back, but this log omits the joins."
+
+// returnedUnseen reports whether a log without joins still points to the return of a removed member: the group regains its
 // size, or the member's own client ID expires with other member IDs too.
 func (c *classifier) returnedUnseen(f *Fault, i int) bool {
 	if len(c.added) > 0 || slices.ContainsFunc(c.clues, ofKind(logs.Preparing)) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -42,5 +43,23 @@ func TestALogWithoutJoinsStillShowsAReturn(t *testing.T) {
 				t.Errorf("%s\n%s\n%s\n%s", fleet, c.event, screen, text)
 			}
 		}
+	}
+}
+
+func TestALogWithoutJoinsShowsAReturnAfterEveryKindOfTimeout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stall := eventAt("3m", "stall", `who = "app-2"`, `for = "100s"`) + eventAt("190s", "scale", `who = "app"`, "to = 5")
+	for fleet, symptom := range map[string]string{
+		"count = 4\nconfig.max.poll.interval.ms = 30000": "max.poll.interval.ms expired",
+		"count = 4\nclient = \"sarama\"":                 "by the rebalance timeout",
+	} {
+		saveLog(t, twelveMinutes, fleet, stall)
+		editLog(t, func(log string) string {
+			return keepLines(log, regexp.MustCompile("Stabilized|has left group|haven't joined").MatchString)
+		})
+
+		screen := reproduceOutput(t, "server.log")
+		wantAll(t, screen, symptom, "suggest that it came back")
+		wantNone(t, screen, "may be hung", "did not return")
 	}
 }
