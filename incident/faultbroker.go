@@ -39,6 +39,7 @@ type classifier struct {
 	fenced    map[wire.MemberID]bool
 	reasoned  bool          // members give reasons, as only Java and franz-go do
 	filtered  bool          // the log omits the assignments, so it may omit evictions too
+	hasStarts bool          // the log has the lines that begin a rebalance
 	rejoin    time.Duration // how long the slowest library that the members may use takes to rejoin
 
 	completed, preparing, loaded int // the latest clue of each kind; -1
@@ -110,6 +111,7 @@ func (c *classifier) index() {
 	replaced := map[string]int{} // by instance ID, the join of the last member that was replaced
 	for i, e := range c.clues {
 		c.reasoned = c.reasoned || e.text != ""
+		c.hasStarts = c.hasStarts || e.kind == logs.Preparing
 		// Of the maintained libraries, only kafka-go joins without first asking for a member ID (KIP-394).
 		if e.reason == trace.NewDynamic && clientlib.Of(logs.NoLibrary, ClientOf(e.member)).Name == "" && len(c.clients) == 0 {
 			c.rejoin = clientlib.Of(logs.KafkaGo, "").Rejoin
@@ -202,7 +204,7 @@ func (c *classifier) removal(i int, symptom Symptom) {
 		}
 		from := i
 		heardOfIt := symptom == SymptomNotRejoined && c.logOf[f.Member] == nil && c.unnamedLog(&f) != nil // so it returns afterwards
-		if c.preparing > c.completed && !heardOfIt {
+		if c.inJoinPhase(i) && !heardOfIt {
 			from = c.completed
 		}
 		if join := c.restartedInJoinPhase(&f, i); join >= 0 {
@@ -212,6 +214,14 @@ func (c *classifier) removal(i int, symptom Symptom) {
 		c.evicted(&f, i)
 	}
 	c.faults = append(c.faults, f)
+}
+
+// inJoinPhase reports whether the group is waiting for its members at a clue. A join shows that too, if a filter removed the starts.
+func (c *classifier) inJoinPhase(i int) bool {
+	if c.hasStarts || c.completed < 0 {
+		return c.preparing > c.completed
+	}
+	return slices.ContainsFunc(c.clues[c.completed:i], ofKind(logs.MemberAdded))
 }
 
 // restartedInJoinPhase returns the clue with which an expired member's replacement joined in the last join phase, or -1.

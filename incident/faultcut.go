@@ -89,11 +89,33 @@ func (c *classifier) noteHiddenEvictions(all []Fault, hasAssignments bool) {
 	}
 	for i := range all {
 		if f := &all[i]; f.Symptom == SymptomLateJoin && f.Detail == NoDetail && len(f.Kinds) > 1 && !f.ordinaryWait() {
-			f.Detail, f.Also = faultdetail.Filtered, []FaultKind{stale, FaultNetwork}
-			f.Kinds = []FaultKind{FaultSlow, FaultCrash, FaultPause}
-			f.Evidence += " The log seems filtered, so it does not show whether an eviction ended the wait."
+			if f.Detail = faultdetail.Filtered; c.joinKeptSize(f) {
+				f.Also = []FaultKind{FaultCrash, FaultNetwork}
+				f.Evidence = "A rebalance waited " + roughly(elapsed(f.At, f.Until)) + " and lost a member: one joined, and the group did not grow."
+				f.conclude("The log seems filtered, so it does not show that removal.", stale, FaultSlow, FaultPause)
+			} else {
+				f.Also = []FaultKind{stale, FaultNetwork}
+				f.conclude("The log seems filtered, so it does not show whether an eviction ended the wait.",
+					FaultSlow, FaultCrash, FaultPause)
+			}
 		}
 	}
+}
+
+// joinKeptSize reports whether a new member began a wait, and the group was no larger after it.
+func (c *classifier) joinKeptSize(wait *Fault) bool {
+	size, joined := int32(0), false
+	for _, e := range c.clues {
+		switch {
+		case e.kind == logs.Completing && e.at >= wait.Until:
+			return joined && e.members > 0 && e.members <= size
+		case e.kind == logs.Completing, e.kind == logs.EmptyGroup:
+			size = e.members
+		case e.kind == logs.Preparing:
+			joined = e.reason == trace.MemberJoined
+		}
+	}
+	return false
 }
 
 // omitsEnds reports whether the log has several starts of rebalances and the end of none.

@@ -139,7 +139,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	if f.At == logs.NoTime {
 		back = "The same client ID rejoined later."
 	}
-	if f.hasDefaultID() && !survivedBy(reason) {
+	if clientlib.IsSharedID(f.Client) && !survivedBy(reason) {
 		back = strings.TrimSuffix(back, ".") + ", but processes can share that ID."
 	}
 	switch {
@@ -159,11 +159,12 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		}
 	case startedBy(reason):
 		f.conclude(back+" Its join reason is that of a new process.", FaultRestart)
-	case f.Successor == "" && c.returnedUnseen(f, i):
+	case f.Symptom == SymptomNotRejoined && c.returnedUnseen(f, i):
+		f.Also = []FaultKind{FaultRestart, FaultCrash}
+		f.conclude(cameBack, FaultSlow, FaultPause, FaultNetwork)
+	case c.returnedUnseen(f, i):
 		f.Also = []FaultKind{FaultCrash} // another process may have taken its place
-		if f.conclude(cameBack, FaultPause, FaultNetwork, FaultRestart); f.Symptom == SymptomNotRejoined {
-			f.Kinds, f.Also = []FaultKind{FaultSlow, FaultPause, FaultNetwork}, []FaultKind{FaultRestart, FaultCrash}
-		}
+		f.conclude(cameBack, FaultPause, FaultNetwork, FaultRestart)
 	case f.Symptom == SymptomNotRejoined && f.Successor == "":
 		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("It did not return in this log.", FaultSlow, FaultCrash, FaultPause)
@@ -207,7 +208,7 @@ const cameBack = "Other lines suggest that it came back, but this log omits the 
 // returnedUnseen reports whether a log without joins still points to the return of a removed member: the group regains its
 // size, or the member's own client ID expires with other member IDs too.
 func (c *classifier) returnedUnseen(f *Fault, i int) bool {
-	if len(c.added) > 0 || slices.ContainsFunc(c.clues, ofKind(logs.Preparing)) {
+	if len(c.added) > 0 || c.hasStarts {
 		return false
 	}
 	var size int32
@@ -219,7 +220,7 @@ func (c *classifier) returnedUnseen(f *Fault, i int) bool {
 	regainsSize := func(e clue) bool { return e.kind == logs.Completing && size > 0 && e.members >= size }
 	// Members that share a client ID and fail together expire within a heartbeat interval.
 	expiresAgain := func(e clue) bool {
-		sameClient := e.member != f.Member && ClientOf(e.member) == f.Client && !f.hasDefaultID()
+		sameClient := e.member != f.Member && ClientOf(e.member) == f.Client && !clientlib.IsSharedID(f.Client)
 		return e.kind == logs.MemberFailed && sameClient && elapsed(e.at, f.At).Abs() >= LateJoin
 	}
 	return slices.ContainsFunc(c.clues[i:], regainsSize) || slices.ContainsFunc(c.clues, expiresAgain)

@@ -12,6 +12,9 @@ import (
 // A restart that outlasts the session looks like a pause, but pauses seldom take this many members in turn at a steady pace.
 const fewestInTurn = 4
 
+// usualStep is the longest usual time between two restarts of a deployment.
+const usualStep = 2 * time.Minute
+
 // inSeries returns the faults that match, split wherever more than a step of a deployment passes between two.
 func inSeries(all []Fault, matches func(*Fault) bool) (list [][]*Fault) {
 	last := logs.NoTime
@@ -48,7 +51,8 @@ func (c *classifier) noteRollouts(members int) {
 	// Two members of three may also have had a poll timeout each.
 	areMost := func(n int) bool { return n >= max(2, min(3, members)) && 2*n > members }
 	isRollout := func(steps []*Fault, restart, delay time.Duration) bool {
-		return areMost(len(steps)) && c.replacedInTurn(steps, restart, delay)
+		mayBeUnrelated := members <= 0 && len(steps) == 2 && elapsed(steps[0].At, steps[1].At) > usualStep
+		return areMost(len(steps)) && !mayBeUnrelated && c.replacedInTurn(steps, restart, delay)
 	}
 	for _, leaves := range inSeries(c.faults, func(f *Fault) bool { return f.Symptom == SymptomLeft }) {
 		timely := slices.DeleteFunc(slices.Clone(leaves), func(f *Fault) bool { return f.blocked >= max(slowJoin, c.rejoin) })
@@ -305,8 +309,8 @@ func (c *classifier) replacedInTurn(leaves []*Fault, restart, delay time.Duratio
 
 // processesInTurn reports whether several processes expired at the pace of a rollout. The threads of one expire together.
 func processesInTurn(stops []*Fault) bool {
-	const together, fewest, longestStep = 5 * time.Second, 3, 2 * time.Minute
+	const together, fewest = 5 * time.Second, 3
 	processes := slices.CompactFunc(slices.Clone(stops), func(a, b *Fault) bool { return elapsed(a.At, b.At).Abs() < together })
 	took := elapsed(stops[0].At, stops[len(stops)-1].At)
-	return len(processes) >= fewest && atSteadyPace(processes) && took <= time.Duration(len(processes)-1)*longestStep
+	return len(processes) >= fewest && atSteadyPace(processes) && took <= time.Duration(len(processes)-1)*usualStep
 }

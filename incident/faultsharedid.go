@@ -20,7 +20,12 @@ func (c *classifier) noteSharedClientIDs(all []Fault) {
 	leaves := slices.DeleteFunc(slices.Clone(all), func(f Fault) bool { return f.Symptom != SymptomLeft })
 	for _, series := range inSeries(all, restsOnJoin) {
 		explained := func(f *Fault) bool {
-			return hasOtherEvidence(f) || c.spareJoins(f, leaves, len(series) > 1) < len(series)
+			// One join does not replace several members with that client ID that missed the same rebalance.
+			missedItToo := func(o Fault) bool {
+				return o.Symptom == SymptomNotRejoined && o.At == f.At && o.Client == f.Client && !restsOnJoin(&o)
+			}
+			onlyJoin := c.spareJoins(f, leaves, len(series) > 1) < len(series) && !slices.ContainsFunc(all, missedItToo)
+			return hasOtherEvidence(f) || onlyJoin
 		}
 		if slices.ContainsFunc(series, explained) {
 			continue
@@ -71,15 +76,9 @@ func leavesNear(leaves []Fault, at logs.Instant, within time.Duration) (n int) {
 	return n
 }
 
-// hasDefaultID reports whether a member has the client ID that its library gives every process. Streams adds a UUID.
-func (f *Fault) hasDefaultID() bool {
-	library := clientlib.Of(logs.NoLibrary, f.Client)
-	return library.Name != "" && !library.StaysOnClose
-}
-
 // hasSharedID reports whether a member has its library's default client ID, or that of an older member that stayed.
 func (c *classifier) hasSharedID(f *Fault) bool {
-	return f.hasDefaultID() || slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {
+	return clientlib.IsSharedID(f.Client) || slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {
 		return c.clues[i].at < f.Since && !c.removed[c.clues[i].member]
 	})
 }

@@ -18,7 +18,10 @@ const graceAndSession = 2 * usualGroupSession
 func (c *classifier) noteTurnovers(all []Fault, changes []change, members int) {
 	joined := map[wire.MemberID]logs.Instant{}
 	for member, i := range c.added {
-		joined[member] = c.clues[i].at
+		// A filter can leave only the first join of the startup, which replaces nobody.
+		if first := c.clues[i].kind == logs.Preparing && c.clues[i].generation == 0; !first {
+			joined[member] = c.clues[i].at
+		}
 	}
 	static := false
 	for _, e := range changes {

@@ -100,6 +100,12 @@ func Of(library logs.Library, clientID string) Behaviour {
 	return plain
 }
 
+// IsSharedID reports whether a client ID is one that its library gives every process. Streams adds a UUID.
+func IsSharedID(clientID string) bool {
+	library := Of(logs.NoLibrary, clientID)
+	return library.Name != "" && !library.StaysOnClose
+}
+
 // IsSinkTask reports whether a client ID is the default of a Connect sink task. A task keeps it on every worker.
 func IsSinkTask(clientID string) bool { return strings.HasPrefix(clientID, "connector-consumer-") }
 
