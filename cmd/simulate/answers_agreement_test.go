@@ -108,7 +108,7 @@ func TestAnEvictionAndTheSelfFencingAfterItAreOneIncident(t *testing.T) {
 		eventAt("130s", "drop", `who = "app-2"`, `for = "61s"`))
 	screen := screenOf(t, "analyze", "server.log")
 	wantAll(t, screen, "FENCED", "Downtime unknown; 0-1 healthy evictions")
-	wantNone(t, screen, "no rebalance in this incident")
+	wantNone(t, screen, "no rebalance logged in this incident")
 }
 
 func TestReproduceKeepsToWhatALongLogSupports(t *testing.T) {

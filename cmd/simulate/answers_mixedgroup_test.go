@@ -58,7 +58,7 @@ func TestATopicChangeIsListedBesideAnyProblem(t *testing.T) {
 
 			wantAll(t, screen, "Topic change, which can skip records")
 			if fault == crash {
-				wantAll(t, screen, "kept its members", "no rebalance in this incident")
+				wantAll(t, screen, "kept its members", "no rebalance logged in this incident")
 			}
 		}
 	}

@@ -113,9 +113,13 @@ const lateHandover = "late-handover"
 func (d *diagnoser) lateSecondRound() (late *incident.Rebalance, wait time.Duration) {
 	for i := 1; i < len(d.Rebalances) && !d.ClientView; i++ {
 		previous, r := &d.Rebalances[i-1], &d.Rebalances[i]
-		follows := previous.Assigned != logs.NoTime && r.From == incident.Stable && r.Old == previous.Generation
-		if secondRound(*r) && follows && r.At.Sub(previous.Assigned) > max(wait, d.stuckAfter) {
-			late, wait = r, r.At.Sub(previous.Assigned)
+		assigned := previous.Assigned
+		if mayOmitAssignments(d.Group) {
+			assigned = previous.Prepared
+		}
+		follows := assigned != logs.NoTime && r.From == incident.Stable && r.Old == previous.Generation
+		if secondRound(*r) && follows && r.At.Sub(assigned) > max(wait, d.stuckAfter) {
+			late, wait = r, r.At.Sub(assigned)
 		}
 	}
 	return late, wait

@@ -190,8 +190,8 @@ func (d *diagnoser) mayUse(library logs.Library) bool {
 }
 
 // mayOmitAssignments reports whether a broker's log neither has an assignment nor proves that one was missing.
-func (d *diagnoser) mayOmitAssignments() bool {
-	return d.Completed == 0 && !d.ClientView && d.ByReason[trace.SyncExpired] == 0
+func mayOmitAssignments(g *incident.Group) bool {
+	return g.Completed == 0 && !g.ClientView && g.ByReason[trace.SyncExpired] == 0
 }
 
 // LeaderSurvived reports whether a broker's log shows that the group became Stable without losing a member.
@@ -201,7 +201,7 @@ func LeaderSurvived(g *incident.Group) bool {
 
 // missingSync returns the candidates for a leader that sends no assignment.
 func (d *diagnoser) missingSync() (e finding.Explanation) {
-	if d.mayOmitAssignments() {
+	if mayOmitAssignments(d.Group) {
 		e.Candidates = []finding.Candidate{{Cause: "filtered log", Check: `the full log has "Assignment received" lines`}}
 	}
 	if d.mayHaveLostALeave() {

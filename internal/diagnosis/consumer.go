@@ -43,6 +43,9 @@ func (d *diagnoser) instanceInUse(c *incident.Cause) finding.Explanation {
 	static.Instance = cmp.Or(static.Instance, answer.ClientNamed("").Instance)
 	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Simulated: true}
 	e.Cause = "Another member still had its group.instance.id, so the consumer got UNRELEASED_INSTANCE_ID."
+	if !c.Refused && !d.ClientView {
+		e.Cause = "Another member had taken over its group.instance.id, so the consumer got FENCED_INSTANCE_ID."
+	}
 	if d.Reconciliation.OwnerExpired {
 		e.Name = incident.FaultRestart.String()
 		exit := d.worst(func(f *incident.Fault) bool { return removal(f) && exited(f.Kinds[0]) })

@@ -90,6 +90,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "The coordinator's server.log: these logs show only their own consumers."
 	case f.Verdict == finding.NoProblem && slices.ContainsFunc(g.Faults, replaced):
 		return "The group's lag: a static member's partitions wait while it restarts, and these logs do not show how long."
+	case f.Verdict == finding.NoProblem && g.Joined > 1 && mayOmitAssignments(g):
+		return `The "Assignment received" lines, and the group's lag: this log would not show a wait for the leader's assignment.`
 	case f.Verdict == finding.NoProblem && !g.Recorded && g.Samples == nil:
 		return "The group's lag and size: these logs do not show whether its consumers keep up, or whether some fail to join."
 	case f.Verdict == finding.CoordinatorLost && len(g.Brokers) == 1 && worst.Group.TimeIn[incident.Elsewhere] > 0:
@@ -158,7 +160,7 @@ func Planned(g *incident.Group) bool {
 
 // EndsInJoinPhase reports whether a broker's log ends while the group waits for members. The wait can be of any length.
 func EndsInJoinPhase(g *incident.Group) bool {
-	return !g.ClientView && g.State == incident.PreparingRebalance
+	return !g.ClientView && g.State == incident.PreparingRebalance && !omitsEnds(g)
 }
 
 // BeginsInJoinPhase reports whether a broker's log begins in a rebalance that a fault accompanies.

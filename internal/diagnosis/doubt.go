@@ -63,7 +63,7 @@ func (d *diagnoser) commitRejected() findings {
 }
 
 func (d *diagnoser) lateAssignment() findings {
-	if d.AnomalyCount[metrics.LongCompleting] == 0 || d.mayOmitAssignments() {
+	if d.AnomalyCount[metrics.LongCompleting] == 0 || mayOmitAssignments(d.Group) {
 		return nil
 	}
 	late := &incident.Cause{Kind: incident.NeverSynced, Possible: true, Text: "the leader's assignment came late or not at all"}
@@ -115,7 +115,7 @@ func (d *diagnoser) anomaly() findings {
 	mayBeChange := d.change != nil || d.oneHarmlessBurst()
 	for kind, n := range d.AnomalyCount {
 		kind := metrics.AnomalyKind(kind)
-		expected := mayBeChange && slices.Contains(ofChanges, kind) || kind == metrics.LongCompleting && d.mayOmitAssignments()
+		expected := mayBeChange && slices.Contains(ofChanges, kind) || kind == metrics.LongCompleting && mayOmitAssignments(d.Group)
 		if n > 0 && kind != metrics.Frequent && kind != metrics.LongEmpty && !expected && !d.reconcilingClients() {
 			return found(finding.Anomaly, "exceeds the threshold for "+kind.String(), d.usualCause())
 		}
@@ -152,7 +152,7 @@ func (d *diagnoser) incomplete() findings {
 	case e.Cause == "" && !d.eventful() && !d.ClientView && d.fault(incident.SymptomCoordinator) != nil:
 		load := d.fault(incident.SymptomCoordinator)
 		e = finding.Explanation{Name: incident.CoordinatorMoved.String(), Title: incident.FaultCoordinator.Title(), Cause: load.Evidence, Lines: load.Lines}
-	case e.Name == incident.NewMembers.String() && EndsInJoinPhase(d.Group) && !omitsEnds(d.Group):
+	case e.Name == incident.NewMembers.String() && EndsInJoinPhase(d.Group):
 		e.Fixes = nil // a few joins are no problem, but the open rebalance may be
 	case e.Cause != "", d.UsedConsumerProtocol():
 	case d.State == incident.CompletingRebalance:
@@ -311,7 +311,9 @@ func (d *diagnoser) healthy() findings {
 	if d.planned == nil {
 		e.Candidates = nil
 	}
-	if e.Name != incident.MetadataChanges.String() && e.Name != incident.Enforced.String() {
+	metadata := d.cause(incident.MetadataChanges)
+	changedMetadata := e.Name == incident.MetadataChanges.String() && metadata != nil && !metadata.Possible
+	if !changedMetadata && e.Name != incident.Enforced.String() {
 		e.Fixes, e.Simulated = nil, false
 	}
 	if d.idle() {

@@ -104,7 +104,11 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Cause += " The log also shows a migration of the rebalance protocol."
 	}
 	if total > 0 && (!migrated || d.TimeIn[incident.Unknown] == 0) { // otherwise it counts only the classic ones
-		e.Cause += fmt.Sprintf(" The rebalances took %s in total.", rounded.Duration(total))
+		measured := "rebalances"
+		if mayOmitAssignments(d.Group) && !d.UsedConsumerProtocol() {
+			measured = "join phases"
+		}
+		e.Cause += fmt.Sprintf(" The %s took %s in total.", measured, rounded.Duration(total))
 	}
 	if slices.ContainsFunc(d.Rebalances, d.refills) {
 		e.Cause += " The group was empty in between, so all consumption stopped."
@@ -115,7 +119,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 			{Cause: incident.FaultSlow.Title(), Check: incident.FaultSlow.Check()},
 		}
 	}
-	if mayBeStuck := EndsInJoinPhase(d.Group) && !omitsEnds(d.Group); mayBeStuck {
+	if EndsInJoinPhase(d.Group) { // it may be stuck
 		return &e
 	}
 	e.Cause = strings.TrimSpace(e.Cause + " " + needsNoFix + " " + TopicChange(d.Group))

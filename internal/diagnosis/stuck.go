@@ -89,7 +89,7 @@ func (d *diagnoser) stuck() findings {
 		e = d.explain(leader, nil, true)
 	} else if s.State == incident.CompletingRebalance && (f == nil || len(f.Kinds) > 1) {
 		e = d.fromCause(d.cause(incident.NeverSynced), true)
-		if !s.Open && d.mayOmitAssignments() {
+		if !s.Open && mayOmitAssignments(d.Group) {
 			verdict, summary = finding.Inconclusive, `has no "Assignment received" line, so the log may be filtered`
 		}
 	}

@@ -1,11 +1,11 @@
 package diagnosis
 
 import (
-	"fmt"
 	"slices"
 
 	"simulate/incident"
 	"simulate/internal/answer"
+	"simulate/internal/clientlib"
 	"simulate/internal/diagnosis/finding"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
@@ -52,9 +52,10 @@ func (d *diagnoser) trigger() finding.Explanation {
 			e.Cause = capitalized(c.Text) + ". A restart and a poll timeout both look like that."
 		}
 		return d.undecided(e, stop.Kinds...)
-	case c.Kind == incident.NewMembers && (omitsEnds(d.Group) || d.mayOmitAssignments()):
-		if client, n := d.rejoiner(); 2*n > c.Rebalances && n > 2 {
-			return d.rejoining(c, client, n)
+	case c.Kind == incident.NewMembers && (omitsEnds(d.Group) || mayOmitAssignments(d.Group)):
+		client, n := d.rejoiner()
+		if repeats := 2*n > c.Rebalances && n > 2; repeats || omitsEnds(d.Group) || UnloggedRemovals(d.Group) > 0 {
+			return d.unprovenJoins(c, client, n, repeats)
 		}
 	}
 	return d.withJoins(c)
@@ -83,13 +84,20 @@ func (d *diagnoser) rejoiner() (client string, most int) {
 	return client, most
 }
 
-// rejoining lists the candidates for a client ID that keeps joining in a filtered log.
-func (d *diagnoser) rejoining(c *incident.Cause, client string, joins int) finding.Explanation {
-	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: fmt.Sprintf(
-		"%s joined with a new member ID %s. The log seems filtered, so it may lack evictions: search for the group's name instead.",
-		client, metrics.Times(joins))}
-	offer(&e, "crash loop", incident.FaultRestart.Check(), d.client.fixes(answer.FindCrash))
-	offer(&e, "scale-up", "several pods share that client ID", d.client.fixes(answer.ScaleInSteps))
+// unprovenJoins lists the candidates for the joins in a filtered log, which does not show whether they replaced members.
+// repeats says that one client ID made most of them.
+func (d *diagnoser) unprovenJoins(c *incident.Cause, client string, joins int, repeats bool) finding.Explanation {
+	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines}
+	if repeats && !clientlib.IsSharedID(client) {
+		e.Cause = client + " joined with a new member ID " + metrics.Times(joins)
+		offer(&e, "crash loop", incident.FaultRestart.Check(), d.client.fixes(answer.FindCrash))
+		offer(&e, "scale-up", "several pods share that client ID", d.client.fixes(answer.ScaleInSteps))
+	} else {
+		e.Cause = "New members started " + metrics.Plural(c.Rebalances, "rebalance")
+		offer(&e, "scale-up or deployment", "rollout history; the number of pods", d.client.fixes(answer.ScaleInSteps))
+		offer(&e, incident.FaultRestart.Title(), incident.FaultRestart.Check(), d.client.fixes(answer.FindCrash))
+	}
 	offer(&e, "short-lived consumers", "new consumers in running processes", d.client.fixes(answer.KeepConsumer))
+	e.Cause += ". The log seems filtered, so it may lack evictions: search for the group's name instead."
 	return e
 }

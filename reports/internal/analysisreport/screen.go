@@ -273,7 +273,7 @@ func impact(in *finding.Incident) []string {
 	}
 	rebalances := metrics.Plural(in.Rebalances, "rebalance")
 	if in.Rebalances == 0 {
-		rebalances = "no rebalance in this incident"
+		rebalances = "no rebalance logged in this incident"
 	} else if in.Group.EpochCount > 0 && in.Group.Count == 0 { // a rebalance can span several
 		rebalances = metrics.Plural(in.Rebalances, "epoch bump")
 	}
