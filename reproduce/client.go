@@ -1,6 +1,7 @@
 package reproduce
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -39,7 +40,7 @@ var silentLibraries = []string{"librdkafka", "sarama", "kafkajs", "kafka-python"
 
 // library returns what is known of the library of a process; "" when nothing is.
 func (s *story) library(p *process) setting {
-	byID := modelOf(logs.NoLibrary, incident.ClientOf(p.lives[0].id))
+	byID := modelOf(logs.NoLibrary, cmp.Or(p.clientID, incident.ClientOf(p.lives[0].id)))
 	if byID == streamsClient.value {
 		return streamsClient
 	}
@@ -58,7 +59,7 @@ func (s *story) library(p *process) setting {
 				return setting{"client", library, derived, "join and leave reasons are this library's"}
 			}
 		}
-		if model := modelOf(logs.NoLibrary, incident.ClientOf(l.id)); model != "" {
+		if model := modelOf(logs.NoLibrary, cmp.Or(p.clientID, incident.ClientOf(l.id))); model != "" {
 			return setting{"client", model, derived, "the client ID has this library's default format"}
 		}
 		if l.direct && len(s.clients) == 0 && s.suggestsPollTimeout() { // kafka-go has no poll timeout

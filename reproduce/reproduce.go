@@ -153,7 +153,9 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		r.Causes = []Cause{{Faults: restart, Count: x.incident.Count, Evidence: x.incident.Findings[0].Cause, Detail: faultdetail.Scheduled}}
 		r.Assumed, r.Deserted, blocked = "", false, true
 	}
-	if r.Verdict != NotReproduced && !r.Deserted && !blocked && !o.skipFixes {
+	// Any wait in such a run is a guess, and so is the gain of a fix.
+	showsNoCause := len(faults) == 0 && len(r.Causes) > 0 && r.Causes[0].Detail == faultdetail.Filtered
+	if r.Verdict != NotReproduced && !r.Deserted && !blocked && !showsNoCause && !o.skipFixes {
 		if r.Current, r.Fixes, err = tryFixes(ctx, drafts, r.Routine); err != nil && ctx.Err() == nil {
 			return nil, err
 		}
@@ -324,7 +326,7 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 	}
 	for _, f := range t.draft.fleets {
 		r.Members += len(f.members)
-		for _, v := range slices.Concat([]setting{f.client}, f.settings) {
+		for _, v := range t.draft.reported(f) {
 			r.Settings = append(r.Settings, Inferred{Fleet: f.name, Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})
 		}
 		if callback := t.draft.revokeCallback(f); callback >= incident.LateJoin {

@@ -287,6 +287,9 @@ func (s *story) drain() time.Duration {
 		if assigned < 0 || e.Kind != logs.Preparing || !hasPrefix(e.ClientReason, revoking...) || e.Reason == trace.MemberJoined {
 			continue
 		}
+		if joinEnded := s.before(assigned, logs.Completing); joinEnded >= 0 && s.unseen[joinEnded] {
+			continue // the join phase may have taken that time
+		}
 		if took := s.at(i) - s.at(assigned); least == 0 || took < least {
 			least = took
 		}

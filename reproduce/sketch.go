@@ -8,6 +8,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	"simulate/internal/faultdetail"
 	"simulate/internal/kafka"
 	"simulate/sim/scenario"
 )
@@ -35,7 +36,7 @@ func hasTimeline(g *incident.Group) bool {
 
 func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool, givenMembers int) *story {
 	s := &story{group: g.Name, faults: faults[max(0, len(faults)-mostSketched):], sketch: true, counted: g.Count, start: g.From, length: g.To.Sub(g.From)}
-	if s.consumer = consumer; consumer {
+	if s.ofBroker, s.consumer = !g.ClientView, consumer; consumer {
 		s.counted = g.EpochCount
 	}
 	static := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomFenced }) ||
@@ -44,9 +45,13 @@ func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool, givenMe
 	if size := loggedSize(g); givenMembers == 0 && size > 0 {
 		members, s.sized = min(size, mostLogged), size <= mostLogged
 	}
-	for range max(members, len(g.Clients), len(s.victims())) {
+	victims := s.victims()
+	for n := range max(members, len(g.Clients), len(victims)) {
 		l := &life{until: -1, consumer: consumer}
 		l.process = &process{lives: []*life{l}, static: static}
+		if s.ofBroker && n < len(victims) {
+			l.process.clientID = victims[n].client
+		}
 		s.lives, s.processes = append(s.lives, l), append(s.processes, l.process)
 	}
 	return s
@@ -88,7 +93,7 @@ func since(from, to logs.Instant) time.Duration {
 func (d *draft) sketchBounds(f *fleet) (session, patience bounds) {
 	for i := range d.story.faults {
 		fault, b := &d.story.faults[i], &session
-		if d.choices.pick(fault) == incident.FaultSlow && !f.profile().HandlerSilent {
+		if d.choices.pick(fault) == incident.FaultSlow && !f.profile().HandlerSilent && fault.Detail != faultdetail.Assigning {
 			b = &patience
 		}
 		switch healthy := cmp.Or(fault.For, since(fault.Since, fault.At)); {
@@ -178,6 +183,15 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 		rest = 0
 	case !transient(kind):
 		a.at = at - timer
+	case fault.Symptom == incident.SymptomExpired && fault.Detail == faultdetail.Assigning && kind == incident.FaultSlow:
+		session := f.duration(sessionTimeout) // the leader sends no heartbeats meanwhile
+		a.do, a.who = scenario.SlowAssign, "leader("+d.group()+")"
+		a.at, a.lasts, a.guessed = at-session-time.Second, session+cmp.Or(rest, session/2), rest == 0
+		d.add(d.newcomer(f, at-session))
+	case fault.Symptom == incident.SymptomNotRejoined && kind == incident.FaultSlow && profile.OnJava():
+		// A stall would end in a poll timeout first.
+		a.do, a.at, a.lasts, a.guessed = scenario.SlowRevoke, at-timer-time.Second, timer+cmp.Or(rest, timer/2), rest == 0
+		d.add(d.newcomer(f, at-timer))
 	case fault.Symptom == incident.SymptomPollTimeout, kind == incident.FaultNetwork && outlastsTimer(fault, timer, rest):
 		a.at, a.lasts, a.guessed = at-timer, timer+max(cmp.Or(rest, d.story.usualRest(fault), timer/2), f.heartbeat()), rest == 0
 	default: // the client noticed when the fault was over
@@ -190,8 +204,14 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 			d.add(d.newcomer(f, a.at+time.Second)) // only a rebalance can remove such a member
 		}
 	}
-	if d.has(func(b act) bool { return b.do == a.do && b.who == a.who && a.at < b.at+max(b.lasts, gather) }) {
-		return // another report of the same fault
+	overlaps := func(b act) bool { return b.do == a.do && b.who == a.who && a.at < b.at+max(b.lasts, gather) }
+	if i := slices.IndexFunc(d.acts, overlaps); i >= 0 {
+		earlier := &d.acts[i]
+		room := a.at - earlier.at - timer
+		if !d.story.ofBroker || !earlier.guessed || room < f.heartbeat() {
+			return // another report of the same fault
+		}
+		earlier.lasts = timer + room/2
 	}
 	if d.add(a); kind == incident.FaultRestart || kind == incident.FaultDeployment && fault.Until != logs.NoTime {
 		d.add(act{at: max(at+rest, a.at+time.Second), do: scenario.Start, who: a.who, aims: -1, ends: -1})

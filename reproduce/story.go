@@ -29,6 +29,7 @@ type story struct {
 	ranked    [][]incident.Fault // the same in groups, the incident's own first
 	sketch    bool               // there are faults but no events; see sketch.go
 	counted   int                // rebalances in the log of a sketch
+	ofBroker  bool               // a sketch is of a broker's log, which reports each fault once
 	sized     bool               // a sketch has the size that a broker logged
 	reasons   bool               // rebalances have reasons, as those of brokers since 2.1
 	counts    bool               // generations have numbers of members, as those of brokers since 2.8
@@ -84,8 +85,9 @@ const (
 
 // process is what has one life after the other.
 type process struct {
-	lives  []*life
-	static bool
+	lives    []*life
+	static   bool
+	clientID string // only in a sketch, whose members have no IDs
 }
 
 // tell orders what a log says of a group.

@@ -173,6 +173,9 @@ func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known
 		return 0
 	}
 	b.atMost(known)
+	if joinEnded := s.before(l.until, logs.Completing); joinEnded >= 0 && s.unseen[joinEnded] { // the session began at any later time
+		return 0
+	}
 	if l.assigns() && known > 0 && s.events[heard].Kind == logs.Completing { // it was silent from then on
 		b.atLeast(known - heartbeat)
 	}
@@ -247,6 +250,19 @@ func (d *draft) patience(f *fleet) setting {
 		_, b = d.sketchBounds(f)
 	}
 	return d.fitToStalls(f, key, b, usual)
+}
+
+// reported returns a fleet's client and settings as far as the log supports them. A join phase measures the rebalance
+// timeout, which is max.poll.interval.ms only in some libraries.
+func (d *draft) reported(f *fleet) []setting {
+	all := slices.Concat([]setting{f.client}, f.settings)
+	i := slices.IndexFunc(all, func(s setting) bool { return s.key == maxPollInterval && s.origin == derived })
+	libraryUnknown := f.client.origin == assumed && slices.ContainsFunc(f.members, d.story.silent)
+	if expired, why := d.story.longestJoin(); i >= 0 && libraryUnknown && all[i].why == why {
+		all[i].origin, all[i].why = assumed, "the rebalance timeout of the assumed library"
+		all = append(all, setting{rebalanceTimeout, millis(expired), derived, why})
+	}
+	return all
 }
 
 // pollInterval infers max.poll.interval.ms for a client that has it beside a rebalance timeout, if a stalled member left.

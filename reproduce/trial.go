@@ -10,6 +10,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/brokerlog"
+	"simulate/internal/faultdetail"
 	"simulate/sim"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -117,8 +118,9 @@ func (s *story) kinds() []logs.Kind {
 		return all
 	}
 	expiry := slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Reason == trace.SessionExpired })
+	filtered := slices.ContainsFunc(s.faults, func(f incident.Fault) bool { return f.Detail == faultdetail.Filtered })
 	for _, k := range details {
-		if k == logs.MemberFailed && s.reasons && !expiry || slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Kind == k }) {
+		if k == logs.MemberFailed && s.reasons && !expiry && !filtered || slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Kind == k }) {
 			all = append(all, k)
 		}
 	}
