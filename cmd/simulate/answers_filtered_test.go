@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -50,7 +49,7 @@ func keepPhases(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept := keepLines(string(log), regexp.MustCompile("Preparing to rebalance|Stabilized").MatchString)
+	kept := keepLines(string(log), onlyPhases)
 	save(t, "server.log", kept)
 	return kept
 }
