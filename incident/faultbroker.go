@@ -130,7 +130,7 @@ func (c *classifier) index() {
 			if join, ok := replaced[ClientOf(e.member)]; ok {
 				c.inherited[e.member] = join
 			}
-		case e.kind == logs.MemberAdded, e.kind == logs.Preparing && e.reason == trace.MemberJoined:
+		case e.joins():
 			if _, known := c.added[e.member]; !known {
 				c.added[e.member] = i
 				c.newcomers[ClientOf(e.member)] = append(c.newcomers[ClientOf(e.member)], i)
@@ -146,6 +146,11 @@ func (c *classifier) index() {
 			}
 		}
 	}
+}
+
+// joins reports whether a broker's clue adds a member. A filter may leave only the start of the rebalance that it causes.
+func (c clue) joins() bool {
+	return c.kind == logs.MemberAdded || c.kind == logs.Preparing && c.reason == trace.MemberJoined
 }
 
 // removal reports whether a broker's clue ends a membership, and how.

@@ -156,7 +156,18 @@ func (k *consumerClassifier) comeback(f *Fault, i int) bool {
 	if p := k.changes[i].previous; p >= 0 && joins(&k.changes[p]) && k.changes[p].member != f.Member && elapsed(k.changes[p].at, f.At) < usualGroupSession {
 		return k.claim(f, p) // a new process need not wait for the eviction
 	}
-	return k.claim(f, k.next(i, joins))
+	if k.claim(f, k.next(i, joins)) {
+		return true
+	}
+	// A filter can remove the joins, but only a member that returned can be removed again. A static member's leave is
+	// followed by its expiry.
+	removedAgain := func(e *change) bool {
+		return e.member == f.Member && (e.kind == logs.ConsumerLeft || e.kind == logs.ConsumerFenced) && elapsed(f.At, e.at) > LateJoin
+	}
+	if !k.changes[i].temporary && k.next(i, removedAgain) >= 0 {
+		f.Successor = f.Member
+	}
+	return f.Successor != ""
 }
 
 // replacement guesses which new member took the place of a dynamic one: the first that joined after a time.

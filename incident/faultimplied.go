@@ -37,7 +37,7 @@ func withUnloggedJoins(all []clue) (joined []clue) {
 			continue
 		case c.kind == logs.MemberIDIssued:
 			c.kind, c.reason = logs.MemberAdded, trace.PendingJoined
-		case c.kind == logs.MemberAdded, c.kind == logs.PendingExpired, c.kind == logs.Preparing && c.reason == trace.MemberJoined:
+		case c.joins(), c.kind == logs.PendingExpired:
 			settled[c.member] = true
 		case c.kind == logs.Completing:
 			completes = true

@@ -170,14 +170,18 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution, harmle
 		return
 	}
 	then := "The consumer leaves the group and rejoins later, which causes two rebalances"
-	switch c := &s.plan.Config; {
+	c, evicted := &s.plan.Config, "is evicted"
+	if need <= interval+c.SessionTimeout { // it depends on the time of its last heartbeat
+		evicted = "may be evicted"
+	}
+	switch {
 	case !s.fleet.Static && (!c.ConsumerProtocol || profileOf(s.plan).OnJava()):
 	case need < interval+c.SessionTimeout-c.HeartbeatInterval:
 		then = "The consumer gives up its partitions until it polls again, and cannot commit that batch"
 	case c.ConsumerProtocol && !profileOf(s.plan).OnJava():
-		then = "The consumer stops heartbeating and is evicted one session timeout later"
+		then = "The consumer stops heartbeating and " + evicted + " one session timeout later"
 	default:
-		then = "The static member stops heartbeating and is evicted one session timeout later"
+		then = "The static member stops heartbeating and " + evicted + " one session timeout later"
 	}
 	enough := answer.Covering(need+rare(s.plan.OnRevoke), s.plan.Config.HeartbeatInterval) // to rejoin in time, too
 	less := "lower max.poll.records"

@@ -75,11 +75,12 @@ func (s *story) addUnnamedJoins(completing int) {
 	}
 }
 
-// inferInstances makes the members from before the log static, if its first generation, or else every join, has only static
-// members. The ID of such a member begins with its instance ID.
+// inferInstances makes the members without a logged join static, if the first generation, or else every logged join, has only
+// static members. The ID of such a member begins with its instance ID.
 func (s *story) inferInstances() {
+	joinLogged := func(l *life) bool { return l.joins && l.id != "" && s.events[l.from].Member == l.id }
 	joins := func(static bool) bool {
-		return slices.ContainsFunc(s.lives, func(l *life) bool { return l.joins && (l.instance != "") == static })
+		return slices.ContainsFunc(s.lives, func(l *life) bool { return joinLogged(l) && (l.instance != "") == static })
 	}
 	allStatic := !s.consumer && joins(true) && !joins(false)
 	if first := s.after(-1, logs.AssignmentReceived); first >= 0 && s.events[first].Members > 0 {
@@ -89,7 +90,7 @@ func (s *story) inferInstances() {
 		return
 	}
 	for n, l := range s.lives {
-		if !l.joins && l.instance == "" {
+		if !joinLogged(l) && l.instance == "" {
 			l.instance = wire.InstanceID(cmp.Or(incident.ClientOf(l.id), "unnamed-"+strconv.Itoa(n)))
 		}
 	}

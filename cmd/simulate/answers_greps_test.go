@@ -16,6 +16,7 @@ import (
 var (
 	onlyStarts    = regexp.MustCompile("Preparing to rebalance").MatchString
 	onlyPhases    = regexp.MustCompile("Preparing to rebalance|Stabilized").MatchString
+	onlyRemovals  = regexp.MustCompile("left|fenced").MatchString
 	withoutStarts = func(line string) bool { return !onlyStarts(line) }
 )
 
@@ -77,6 +78,7 @@ func (c *answerCase) advice(log string) (advised, useful []string) {
 func TestFilteredLogsKeepTheirAnswers(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const cooperative = "count = 4\nconfig.partition.assignment.strategy = \"cooperative-sticky\""
+	const consumerGroup = "count = 4\nconfig.group.protocol = \"consumer\"\nconfig.max.poll.interval.ms = 60000"
 	scaleUp := eventAt("3m", "scale", `who = "app"`, "to = 5")
 	crashLoop := eventAt("72s", "crash-loop", `who = "app-3"`, `up = "24s"`, `down = "22s"`, `until = "224s"`)
 	stall := func(at, who string) string { return eventAt(at, "stall", fmt.Sprintf("who = %q", who), `for = "110s"`) }
@@ -116,6 +118,21 @@ func TestFilteredLogsKeepTheirAnswers(t *testing.T) {
 			[]string{"looks like a deployment"}, []string{"FREQUENT"},
 		},
 		{
+			"a start names a new instance ID", "count = 4\nstatic = true\nconfig.session.timeout.ms = 120000", rolloutOf("deployment"),
+			regexp.MustCompile("Preparing to|Stabilized|has failed").MatchString, "reproduce",
+			[]string{"deployment with new instance IDs", "a StatefulSet"}, []string{"close on exit"},
+		},
+		{
+			"a member that leaves again had returned", consumerGroup,
+			eventAt("2m", "stall", `who = "app-3"`, `for = "100s"`, `every = "3m"`, "times = 3"), onlyRemovals, "analyze",
+			[]string{"POLL TIMEOUT", "with the same ID"}, []string{"scale-down"},
+		},
+		{
+			"a member that expires again had returned", consumerGroup,
+			eventAt("2m", "pause", `who = "app-3"`, `for = "55s"`, `every = "3m"`, "times = 3"), onlyRemovals, "reproduce",
+			[]string{"the process survived"}, nil,
+		},
+		{
 			"the first member replaces nobody", "count = 3\nconfig.max.poll.interval.ms = 60000",
 			eventAt("70s", "kill", `who = "app-3"`) + stall("188s", "app-2"), onlyPhases, "analyze",
 			[]string{"does not show it returning"}, []string{"replaced in turn"},
@@ -146,19 +163,14 @@ func TestFilteredLogsKeepTheirAnswers(t *testing.T) {
 func TestASketchHasEachRemovalOfTheBrokerLog(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const poll = "count = 4\nconfig.max.poll.interval.ms = 60000"
-	for _, c := range []struct{ events, removal string }{
-		{eventAt("5m", "stall", `who = "app-3"`, `for = "100s"`, `every = "4m"`, "times = 2"), "has left group"},
-		{
-			eventAt("5m", "slow-revoke", `who = "app-2"`, `for = "100s"`) + eventAt("310s", "scale", `who = "app"`, "to = 5"),
-			"haven't joined",
-		},
-		{
-			eventAt("5m", "slow-assign", `who = "leader(app)"`, `for = "55s"`) + eventAt("305s", "scale", `who = "app"`, "to = 5"),
-			"has failed",
-		},
+	scaleUp, sizes := eventAt("305s", "scale", `who = "app"`, "to = 5"), "Stabilized|"
+	for _, c := range []struct{ events, others, removal string }{
+		{eventAt("5m", "stall", `who = "app-3"`, `for = "100s"`, `every = "4m"`, "times = 2"), sizes, "has left group"},
+		{eventAt("5m", "slow-revoke", `who = "app-2"`, `for = "100s"`) + scaleUp, sizes, "haven't joined"},
+		{eventAt("5m", "slow-assign", `who = "leader(app)"`, `for = "55s"`) + scaleUp, sizes + "Assignment|joins group|", "has failed"},
 	} {
 		saveLog(t, twelveMinutes, poll, c.events)
-		grepLog(t, regexp.MustCompile("Stabilized|Assignment received|"+c.removal).MatchString)
+		grepLog(t, regexp.MustCompile(c.others+c.removal).MatchString)
 		logged := screenOf(t, "run", "app.toml", "--no-verify", "--format", "broker-log")
 		reproduceOutput(t, "server.log", "--assume", slowProcessing)
 		simulated := screenOf(t, "run", "incident.toml", "--no-verify", "--format", "broker-log")
@@ -223,4 +235,13 @@ func TestJoinsWithADefaultClientIDShowNoCrashLoop(t *testing.T) {
 	screen := screenOf(t, "analyze", "server.log")
 	wantAll(t, screen, "scale-up or deployment", "restart without LeaveGroup")
 	wantNone(t, screen, "crash loop", "Fix 1")
+}
+
+func TestLintPredictsNoEvictionThatIsUncertain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for stall, claim := range map[string]string{"100s": "may be evicted", "110s": "is evicted"} {
+		saveApp(t, twelveMinutes, "count = 3\nstatic = true\nconfig.max.poll.interval.ms = 60000\nconfig.heartbeat.interval.ms = 5000",
+			eventAt("2m", "stall", `who = "app-3"`, fmt.Sprintf("for = %q", stall)))
+		wantAll(t, flatOutput("lint", "app.toml"), claim)
+	}
 }

@@ -384,7 +384,8 @@ config.session.timeout.ms = 300000`,
 		},
 		{
 			"a wait in a log without evictions", event(`do = "kill", who = "app-2"`) + "pod = {}",
-			grep("Preparing to rebalance|Stabilized"), "analyze", `^STUCK.*confirm it slow processing .* crash the client log ends`,
+			grep("Preparing to rebalance|Stabilized"), "analyze",
+			`^STUCK.*confirm it shutdown without LeaveGroup .* slow processing .* crash the client log ends`,
 		},
 		{
 			"members of a consumer group that expire together",
