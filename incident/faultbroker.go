@@ -153,6 +153,9 @@ func (c clue) joins() bool {
 	return c.kind == logs.MemberAdded || c.kind == logs.Preparing && c.reason == trace.MemberJoined
 }
 
+// startsGroup reports whether a clue begins the first rebalance of a group. A filter may leave no other join of the startup.
+func (c clue) startsGroup() bool { return c.kind == logs.Preparing && c.generation == 0 }
+
 // removal reports whether a broker's clue ends a membership, and how.
 func (c clue) removal() (Symptom, bool) {
 	because := func(r trace.Reason) bool { return c.kind == logs.Preparing && c.reason == r }
@@ -439,6 +442,8 @@ func (c *classifier) left(f *Fault, i int) {
 	case elapsed(f.Since, f.At) >= kafka.DefaultPollInterval && elapsed(f.Since, f.At) < kafka.DefaultPollInterval+LateJoin:
 		f.conclude(f.subject()+" left without giving a reason five minutes after a rebalance, which is the default max.poll.interval.ms.",
 			FaultSlow, FaultDeployment)
+	case c.reasoned && c.clues[i].kind == logs.Preparing && !slices.ContainsFunc(c.clues, ofKind(logs.MemberLeft)):
+		f.conclude(f.subject()+` left the group, and this log lacks the "has left group" line with its reason.`, FaultDeployment, FaultSlow)
 	default:
 		f.conclude(f.subject()+" left the group without giving a reason.", FaultDeployment, FaultSlow)
 	}

@@ -233,7 +233,7 @@ func firstJoins(classic []clue, changes []change) map[string]logs.Instant {
 		}
 	}
 	for i := range classic {
-		note(&classic[i], classic[i].joins())
+		note(&classic[i], classic[i].joins() && !classic[i].startsGroup())
 	}
 	for i := range changes {
 		note(&changes[i].clue, changes[i].kind == logs.ConsumerJoined && changes[i].other == "")

@@ -18,8 +18,7 @@ const graceAndSession = 2 * usualGroupSession
 func (c *classifier) noteTurnovers(all []Fault, changes []change, members int) {
 	joined := map[wire.MemberID]logs.Instant{}
 	for member, i := range c.added {
-		// A filter can leave only the first join of the startup, which replaces nobody.
-		if first := c.clues[i].kind == logs.Preparing && c.clues[i].generation == 0; !first {
+		if !c.clues[i].startsGroup() { // that member replaces nobody
 			joined[member] = c.clues[i].at
 		}
 	}

@@ -320,6 +320,9 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		Routine: s.story.routine && o.Assume == "", Batch: t.draft.choices.batch,
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
 	}
+	if diagnosis.OmitsPhases(g) {
+		r.Doubts = append(r.Doubts, faultdetail.OmittedLines)
+	}
 	r.Causes = s.causes(x, o, sizeChange)
 	if len(r.Causes) > 0 && r.Causes[0].Detail == faultdetail.Unfinished && r.Verdict != NotReproduced {
 		r.Verdict = PartlyReproduced // the run lacks the wait

@@ -133,6 +133,16 @@ func TestFilteredLogsKeepTheirAnswers(t *testing.T) {
 			[]string{"the process survived"}, nil,
 		},
 		{
+			"the first member is no new instance", "count = 4\nstatic = true", eventAt("70s", "kill", `who = "app-3"`), onlyPhases,
+			"analyze", []string{"does not show it returning"}, []string{"new instance IDs"},
+		},
+		{
+			"a start has no reason for a leave", "count = 4",
+			stall("170s", "app-2") + eventAt("3m", "restart", `who = "app-1"`, `down = "10s"`),
+			regexp.MustCompile("(?i)rebalanc").MatchString, "reproduce",
+			[]string{`lacks the "has left group" line`, "The log is incomplete"}, []string{"without giving a reason"},
+		},
+		{
 			"the first member replaces nobody", "count = 3\nconfig.max.poll.interval.ms = 60000",
 			eventAt("70s", "kill", `who = "app-3"`) + stall("188s", "app-2"), onlyPhases, "analyze",
 			[]string{"does not show it returning"}, []string{"replaced in turn"},

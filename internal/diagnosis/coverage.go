@@ -98,6 +98,9 @@ func LacksLines(g *incident.Group) bool {
 	return omitsEnds(g) || missingStart(g) != nil || brokerLogMisses(g) != ""
 }
 
+// OmitsPhases reports whether a filter has removed the ends of a group's join phases, or the removals during them.
+func OmitsPhases(g *incident.Group) bool { return omitsEnds(g) || UnloggedRemovals(g) > 0 }
+
 // uncovered finds a rebalance that the broker's log cannot clear.
 func (d *diagnoser) uncovered() findings {
 	e := finding.Explanation{Title: "incomplete broker log"}

@@ -119,3 +119,6 @@ const (
 	DebugLog     = "the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager, " +
 		"for the epoch of each member"
 )
+
+// OmittedLines is the entry of reproduce.Reproduction.Doubts for a broker log that is filtered.
+const OmittedLines = "the evictions during rebalances, because the log is filtered"

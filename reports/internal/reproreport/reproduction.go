@@ -387,6 +387,8 @@ func (p *page) match() {
 		text += " Client logs do not show reasons."
 	case verdict(r) == reproduce.Reproduced && p.a.LacksLines:
 		text += " The log is incomplete and may lack evictions."
+	case p.a.LacksLines:
+		text += " The log is incomplete, so treat the run as a guess. Add every line that names the group."
 	case verdict(r) == reproduce.Reproduced:
 		text += " Reasons and evictions match."
 		if len(r.Current) == 1 && len(r.Fixes) > 0 && len(p.a.Candidates) > 1 && p.extras < 2 { // the candidates' list has no room
