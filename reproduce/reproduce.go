@@ -153,9 +153,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		r.Causes = []Cause{{Faults: restart, Count: x.incident.Count, Evidence: x.incident.Findings[0].Cause, Detail: faultdetail.Scheduled}}
 		r.Assumed, r.Deserted, blocked = "", false, true
 	}
-	// Any wait in such a run is a guess, and so is the gain of a fix.
-	showsNoCause := len(faults) == 0 && len(r.Causes) > 0 && r.Causes[0].Detail == faultdetail.Filtered
-	if r.Verdict != NotReproduced && !r.Deserted && !blocked && !showsNoCause && !o.skipFixes {
+	if r.Verdict != NotReproduced && !r.Deserted && !blocked && !r.guessesHarm(g, o.Assume) && !o.skipFixes {
 		if r.Current, r.Fixes, err = tryFixes(ctx, drafts, r.Routine); err != nil && ctx.Err() == nil {
 			return nil, err
 		}
@@ -185,6 +183,16 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	}
 	result.Text, err = d.finished(&r)
 	return result, err
+}
+
+// guessesHarm reports whether a filtered log shows at most that members shut down. Their waits and their replacements
+// decide the downtime, so the gain of any fix would be a guess.
+func (r *Reproduction) guessesHarm(g *incident.Group, assume incident.FaultKind) bool {
+	if len(r.Causes) == 0 || assume != "" {
+		return false
+	}
+	first := r.Causes[0]
+	return len(g.Faults) == 0 && first.Detail == faultdetail.Filtered || isShutdown(first) && diagnosis.HidesChanges(g)
 }
 
 // choose returns the likeliest hypothesis among those with the best verdict.
@@ -320,7 +328,7 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		Routine: s.story.routine && o.Assume == "", Batch: t.draft.choices.batch,
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
 	}
-	if diagnosis.OmitsPhases(g) {
+	if diagnosis.HidesChanges(g) {
 		r.Doubts = append(r.Doubts, faultdetail.OmittedLines)
 	}
 	r.Causes = s.causes(x, o, sizeChange)

@@ -80,6 +80,7 @@ func TestFilteredLogsKeepTheirAnswers(t *testing.T) {
 	const cooperative = "count = 4\nconfig.partition.assignment.strategy = \"cooperative-sticky\""
 	const consumerGroup = "count = 4\nconfig.group.protocol = \"consumer\"\nconfig.max.poll.interval.ms = 60000"
 	scaleUp := eventAt("3m", "scale", `who = "app"`, "to = 5")
+	failover := eventAt("78s", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "52s"`)
 	crashLoop := eventAt("72s", "crash-loop", `who = "app-3"`, `up = "24s"`, `down = "22s"`, `until = "224s"`)
 	stall := func(at, who string) string { return eventAt(at, "stall", fmt.Sprintf("who = %q", who), `for = "110s"`) }
 	for _, c := range []struct {
@@ -140,7 +141,16 @@ func TestFilteredLogsKeepTheirAnswers(t *testing.T) {
 			"a start has no reason for a leave", "count = 4",
 			stall("170s", "app-2") + eventAt("3m", "restart", `who = "app-1"`, `down = "10s"`),
 			regexp.MustCompile("(?i)rebalanc").MatchString, "reproduce",
-			[]string{`lacks the "has left group" line`, "The log is incomplete"}, []string{"without giving a reason"},
+			[]string{`lacks the "has left group" line`, "Rerun with every line"}, []string{"without giving a reason", "Effect"},
+		},
+		{
+			"a log without epochs may lack replacements", consumerGroup + "\nstatic = true", rolloutOf("deployment"), onlyRemovals,
+			"reproduce", []string{"Rerun with every line"}, []string{"Effect"},
+		},
+		{
+			"a missing line is no wait", "count = 4\nclient = \"kafka-python\"",
+			failover + eventAt("7m", "restart", `who = "app-3"`, `down = "58s"`), onlyPhases, "analyze",
+			[]string{"No assignment is logged in the"}, []string{"the group waited"},
 		},
 		{
 			"the first member replaces nobody", "count = 3\nconfig.max.poll.interval.ms = 60000",
@@ -149,8 +159,7 @@ func TestFilteredLogsKeepTheirAnswers(t *testing.T) {
 		},
 		{
 			"a join shows an open rebalance", "count = 3\nclient = \"kafka-go\"",
-			eventAt("78s", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "52s"`),
-			withoutStarts, "analyze", []string{"lost its member ID"}, []string{"looks like a deployment"},
+			failover, withoutStarts, "analyze", []string{"lost its member ID"}, []string{"looks like a deployment"},
 		},
 		{
 			"the client ID shows the library", "count = 4\nclient = \"streams\"", crashLoop, withoutStarts, "reproduce",
@@ -254,4 +263,14 @@ func TestLintPredictsNoEvictionThatIsUncertain(t *testing.T) {
 			eventAt("2m", "stall", `who = "app-3"`, fmt.Sprintf("for = %q", stall)))
 		wantAll(t, flatOutput("lint", "app.toml"), claim)
 	}
+}
+
+func TestOneLeaveAtThePollIntervalMayBeACoincidence(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, "count = 4\nclient = \"sarama\"",
+		eventAt("290s", "slow-append", `append = "8s"`, `for = "75s"`)+eventAt("5m", "restart", `who = "app-2"`, `down = "10s"`))
+
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "may have lost a member that stopped polling")
+	wantNone(t, screen, "probably loses")
 }

@@ -52,8 +52,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Besides = firstSentence(r.Causes[i].Evidence) + " That may have another cause: simulate analyze lists the candidates."
 	}
 	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
-	a.Departs = departs(r, &a)
-	a.LacksLines = hasDetail(r, faultdetail.Filtered) || slices.Contains(r.Doubts, faultdetail.OmittedLines)
+	a.LacksLines, a.Departs = lacksLines(r), departs(r, &a)
 	a.LesserColumns, a.OffersGoal = a.Repair != "" && len(r.Current) > 1, r.Goal != nil && a.Untested == ""
 	a.OtherMayBeWorse = a.LesserColumns && a.Untested == "" && dominatesDowntime(r.Current)
 	a.NamesHypotheses = (a.Untested == "" || a.Candidates != nil) && !a.OnlyBlocker

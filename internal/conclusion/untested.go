@@ -31,7 +31,7 @@ func untested(r *reproduce.Reproduction) string {
 			repair(r, incident.FaultNetwork) + "."
 	case firstDetail(r) == faultdetail.Unfinished:
 		return "No setting was tested, because the run lacks that wait. If the group is still stuck, take thread dumps of the consumers."
-	case (r.Routine || len(r.Current) == 0 || len(r.Hypotheses)+len(r.Fixes) == 0) && hasDetail(r, faultdetail.Filtered):
+	case (r.Routine || len(r.Current) == 0 || len(r.Hypotheses)+len(r.Fixes) == 0) && lacksLines(r):
 		return "No setting was tested. Rerun with every line that names the group."
 	case len(r.Current) == 0:
 		return "No setting was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
@@ -79,6 +79,11 @@ func untested(r *reproduce.Reproduction) string {
 		return noSetting + repair(r, headlineFault(r)) + "."
 	}
 	return "No consumer setting applies to the simulated faults and this client."
+}
+
+// lacksLines reports whether the log is known to be filtered or cut.
+func lacksLines(r *reproduce.Reproduction) bool {
+	return hasDetail(r, faultdetail.Filtered) || slices.Contains(r.Doubts, faultdetail.OmittedLines)
 }
 
 // missesLikeliest reports whether the only fixes are for another candidate than the first, and its run is no evidence.

@@ -98,8 +98,15 @@ func LacksLines(g *incident.Group) bool {
 	return omitsEnds(g) || missingStart(g) != nil || brokerLogMisses(g) != ""
 }
 
-// OmitsPhases reports whether a filter has removed the ends of a group's join phases, or the removals during them.
-func OmitsPhases(g *incident.Group) bool { return omitsEnds(g) || UnloggedRemovals(g) > 0 }
+// HidesChanges reports whether a filter may have removed joins or removals of members from a broker's log.
+func HidesChanges(g *incident.Group) bool {
+	return omitsEnds(g) || omitsEpochs(g) || UnloggedRemovals(g) > 0
+}
+
+// omitsEpochs reports whether a consumer group lost several members, and no line bumps its epoch.
+func omitsEpochs(g *incident.Group) bool {
+	return g.Consumer && !g.ClientView && !g.Recorded && g.EpochCount+g.Count == 0 && len(g.Evictions) > 1
+}
 
 // uncovered finds a rebalance that the broker's log cannot clear.
 func (d *diagnoser) uncovered() findings {

@@ -104,6 +104,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "Earlier lines: the log begins during a rebalance, so it may lack the start of the incident and most of its downtime."
 	case omitsEnds(g):
 		return "Every line that names the group: this log lacks the ends of rebalances, and evictions during them."
+	case omitsEpochs(g):
+		return "Every line that names the group: this log lacks the epochs, and may lack the joins of new members."
 	case OmitsStarts(g):
 		return "Every line that names the group: this log lacks the starts of rebalances, which give their reasons."
 	case UnloggedRemovals(worst.Group) > 0:

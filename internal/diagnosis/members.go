@@ -103,6 +103,8 @@ func (d *diagnoser) pollTimeout() findings {
 	switch {
 	case late == nil, late.Possible && (d.evictions.count > 0 || d.drained() != nil || d.swings != "" || d.onlyVisitorLeft()):
 		return nil
+	case late.Possible && late.Rebalances < 2: // one interval can be a coincidence
+		return found(finding.PollTimeout, "may have lost a member that stopped polling", d.fromCause(late, false))
 	case late.Possible:
 		return found(finding.PollTimeout, "probably loses members that stop polling", d.fromCause(late, false))
 	}

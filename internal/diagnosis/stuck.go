@@ -91,6 +91,7 @@ func (d *diagnoser) stuck() findings {
 		e = d.fromCause(d.cause(incident.NeverSynced), true)
 		if !s.Open && mayOmitAssignments(d.Group) {
 			verdict, summary = finding.Inconclusive, `has no "Assignment received" line, so the log may be filtered`
+			e.Cause = "No assignment is logged in the " + rounded.Duration(s.For()) + " after a join phase."
 		}
 	}
 	if d.ClientView && f != nil && slices.Contains(f.Kinds, incident.FaultCoordinator) { // the group's state is unknown then

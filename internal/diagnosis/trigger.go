@@ -54,7 +54,7 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.undecided(e, stop.Kinds...)
 	case c.Kind == incident.NewMembers && (omitsEnds(d.Group) || mayOmitAssignments(d.Group)):
 		client, n := d.rejoiner()
-		if repeats := 2*n > c.Rebalances && n > 2; repeats || OmitsPhases(d.Group) {
+		if repeats := 2*n > c.Rebalances && n > 2; repeats || HidesChanges(d.Group) {
 			return d.unprovenJoins(c, client, n, repeats)
 		}
 	}

@@ -121,4 +121,4 @@ const (
 )
 
 // OmittedLines is the entry of reproduce.Reproduction.Doubts for a broker log that is filtered.
-const OmittedLines = "the evictions during rebalances, because the log is filtered"
+const OmittedLines = "some joins and removals of members, because the log is filtered"

@@ -387,7 +387,7 @@ func (p *page) match() {
 		text += " Client logs do not show reasons."
 	case verdict(r) == reproduce.Reproduced && p.a.LacksLines:
 		text += " The log is incomplete and may lack evictions."
-	case p.a.LacksLines:
+	case p.a.LacksLines && p.a.Untested == "":
 		text += " The log is incomplete, so treat the run as a guess. Add every line that names the group."
 	case verdict(r) == reproduce.Reproduced:
 		text += " Reasons and evictions match."
