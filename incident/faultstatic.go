@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,6 +20,7 @@ func noteRetired(all []Fault, joined map[string]logs.Instant) {
 	if len(joined) == 0 {
 		return
 	}
+	var firstRenamed *Fault
 	for i := range all {
 		f := &all[i]
 		if f.Symptom != SymptomExpired || f.Successor != "" || f.Detail != NoDetail {
@@ -36,6 +38,9 @@ func noteRetired(all []Fault, joined map[string]logs.Instant) {
 		if f.UsesConsumerProtocol() && f.Kinds[0] == FaultDeployment { // it left one session earlier
 			before = max(before, f.For+usualGroupSession)
 		}
+		if firstRenamed != nil && elapsed(firstRenamed.At, f.At) < rolloutStep { // that eviction renewed the other sessions
+			before += elapsed(firstRenamed.At, f.At)
+		}
 		renamed := newInstances(joined, f, before) > 0
 		// A classic static member shuts down without a trace in the broker's log.
 		untraced := f.Protocol == wire.ClassicProtocol && f.Kinds[0] == FaultCrash && len(f.Kinds) > 2
@@ -43,6 +48,7 @@ func noteRetired(all []Fault, joined map[string]logs.Instant) {
 		case renamed && untraced:
 			f.Detail, f.Handler, f.Also = DetailRenamed, false, []FaultKind{FaultPause, FaultNetwork}
 			f.conclude("New instance IDs joined, and static members send no LeaveGroup.", FaultDeployment, FaultCrash)
+			firstRenamed = cmp.Or(firstRenamed, f)
 		case renamed && stopped:
 			f.Detail = DetailRenamed
 			f.Evidence += " Its instance ID did not return, and new ones joined."

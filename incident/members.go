@@ -41,6 +41,8 @@ type fleet struct {
 	pending int           // ids that ran out
 	issued  []Member      // IDs that were handed out, with no later line about them
 
+	removedEarlier bool // see noteEarlierRemoval
+
 	newest   wire.MemberID // who came last
 	newestAt logs.Instant  // NoTime: nobody did
 }
@@ -104,6 +106,17 @@ func (f *fleet) formerOwner(e *logs.Event) *process {
 		}
 	}
 	return nil
+}
+
+// noteEarlierRemoval records the former ID of a static member that joined as a new one. The coordinator replaces an ID that
+// is still a member, so it had removed the fenced one before the log began.
+func (f *fleet) noteEarlierRemoval(e *logs.Event) {
+	if e.Kind != logs.Fenced || Unreleased(e) || e.Member == "" {
+		return
+	}
+	if owner := f.member(e.Other); owner != nil && owner.of.former == "" && owner.Joined != logs.NoTime {
+		owner.of.former, owner.of.removed, f.removedEarlier = e.Member, true, true
+	}
 }
 
 func newFleet() fleet {

@@ -275,6 +275,13 @@ func (c *causes) slowSentence(out *Group) string {
 // lacking lists what would have to be logged to be sure.
 func (g *group) lacking(out *Group) []string {
 	var list []string
+	lostItsID := func(r Rebalance) bool {
+		return r.Reason == trace.MemberJoined && strings.Contains(r.ClientReason, "UNKNOWN_MEMBER_ID")
+	}
+	showsRemoval := len(out.Evictions)+out.LeaveCount > 0 || out.ClientView || g.resumed
+	if !showsRemoval && (g.removedEarlier || slices.ContainsFunc(out.Rebalances, lostItsID)) {
+		list = append(list, faultdetail.EarlierEviction)
+	}
 	if out.From == logs.NoTime {
 		list = append(list, "the same lines with timestamps")
 	}

@@ -121,7 +121,7 @@ func TestFilteredLogsKeepTheirAnswers(t *testing.T) {
 		{
 			"a start names a new instance ID", "count = 4\nstatic = true\nconfig.session.timeout.ms = 120000", rolloutOf("deployment"),
 			regexp.MustCompile("Preparing to|Stabilized|has failed").MatchString, "reproduce",
-			[]string{"deployment with new instance IDs", "a StatefulSet"}, []string{"close on exit"},
+			[]string{"deployment with new instance IDs", "a StatefulSet", "4 such events"}, []string{"close on exit", "Also:"},
 		},
 		{
 			"a member that leaves again had returned", consumerGroup,
@@ -273,4 +273,20 @@ func TestOneLeaveAtThePollIntervalMayBeACoincidence(t *testing.T) {
 	screen := screenOf(t, "analyze", "server.log")
 	wantAll(t, screen, "may have lost a member that stopped polling")
 	wantNone(t, screen, "probably loses")
+}
+
+// The requests that a network fault delayed carry the old member ID, and are fenced.
+func TestALogThatBeginsAfterAnEvictionShowsNeitherADuplicateNorAScaleUp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, fleet := range []string{
+		fleetOf("java", 4, "0s", true), fleetOf("franz-go", 4, "0s", true) + "\nconfig.group.protocol = \"consumer\"",
+	} {
+		saveLog(t, twelveMinutes, fleet, eventAt("7m", "drop", `who = "app-2"`, `for = "80s"`))
+		grepLog(t, func(line string) bool { return line > "[2026-01-01 00:08" })
+
+		wantAll(t, screenOf(t, "analyze", "server.log"), "INCONCLUSIVE", "returned after an eviction", "Earlier lines")
+		screen := reproduceOutput(t, "server.log")
+		wantAll(t, screen, "Rerun with every line")
+		wantNone(t, screen, "duplicate", "looks routine")
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 )
@@ -95,7 +96,7 @@ func UnloggedRemovals(g *incident.Group) (n int) {
 
 // LacksLines reports whether a broker's log is known to be filtered or cut, so that it may lack evictions.
 func LacksLines(g *incident.Group) bool {
-	return omitsEnds(g) || missingStart(g) != nil || brokerLogMisses(g) != ""
+	return omitsEnds(g) || missingStart(g) != nil || brokerLogMisses(g) != "" || evictedEarlier(g)
 }
 
 // HidesChanges reports whether a filter may have removed joins or removals of members from a broker's log.
@@ -106,6 +107,21 @@ func HidesChanges(g *incident.Group) bool {
 // omitsEpochs reports whether a consumer group lost several members, and no line bumps its epoch.
 func omitsEpochs(g *incident.Group) bool {
 	return g.Consumer && !g.ClientView && !g.Recorded && g.EpochCount+g.Count == 0 && len(g.Evictions) > 1
+}
+
+// evictedEarlier reports whether a member returned from a removal that the log does not show.
+func evictedEarlier(g *incident.Group) bool {
+	moved := slices.ContainsFunc(g.Causes, func(c incident.Cause) bool { return c.Kind == incident.CoordinatorMoved })
+	return !moved && slices.Contains(g.Missing, faultdetail.EarlierEviction)
+}
+
+func (d *diagnoser) unloggedEviction() findings {
+	if !evictedEarlier(d.Group) {
+		return nil
+	}
+	return found(finding.Inconclusive, "has a member that returned after an eviction that this log does not show", finding.Explanation{
+		Title: "earlier eviction", Cause: "A consumer joined as a new member after the coordinator had removed its old member ID.",
+	})
 }
 
 // uncovered finds a rebalance that the broker's log cannot clear.

@@ -157,7 +157,7 @@ func Planned(g *incident.Group) bool {
 	d := diagnose(g, incident.Options{})
 	lead := &d.findings[0]
 	harmless := lead.Verdict == finding.NoProblem && len(lead.Fixes) == 0 && len(g.Faults) > 0 && d.faults[0][0].Detail == incident.NoDetail
-	return harmless || d.planned != nil && !omitsEnds(g) && !EndsInJoinPhase(g)
+	return harmless || d.planned != nil && !omitsEnds(g) && !EndsInJoinPhase(g) && !evictedEarlier(g)
 }
 
 // EndsInJoinPhase reports whether a broker's log ends while the group waits for members. The wait can be of any length.

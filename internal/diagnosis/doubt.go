@@ -21,7 +21,7 @@ import (
 func (d *diagnoser) minorFinding() findings {
 	for _, find := range []func() findings{
 		d.tasksOfStoppedWorker, d.churn, func() findings { return d.shrunk }, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
-		d.longEmpty, d.idleConsumer, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState,
+		d.longEmpty, d.idleConsumer, d.unloggedEviction, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState,
 		d.uncovered, d.unexplainedRebalances, d.shortExcerpt,
 	} {
 		if f := find(); f != nil {
@@ -312,7 +312,8 @@ func (d *diagnoser) healthy() findings {
 		e.Candidates = nil
 	}
 	metadata := d.cause(incident.MetadataChanges)
-	changedMetadata := e.Name == incident.MetadataChanges.String() && metadata != nil && !metadata.Possible
+	confirmed := metadata != nil && !metadata.Possible || TopicChange(d.Group) != ""
+	changedMetadata := e.Name == incident.MetadataChanges.String() && confirmed
 	if !changedMetadata && e.Name != incident.Enforced.String() {
 		e.Fixes, e.Simulated = nil, false
 	}

@@ -114,9 +114,10 @@ const RuleOutCommits = " First rule out slow offset commits (commit-latency-max)
 
 // Entries of incident.Group.Missing that a diagnosis treats apart.
 const (
-	EarlierLines = "earlier lines: the group already existed when the log starts"
-	LateRejoins  = "the consumers' logs, to see which one rejoined late and why"
-	DebugLog     = "the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager, " +
+	EarlierLines    = "earlier lines: the group already existed when the log starts"
+	EarlierEviction = "earlier lines, to see when and why that member was removed"
+	LateRejoins     = "the consumers' logs, to see which one rejoined late and why"
+	DebugLog        = "the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager, " +
 		"for the epoch of each member"
 )
 
