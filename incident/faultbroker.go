@@ -443,7 +443,8 @@ func (c *classifier) left(f *Fault, i int) {
 		f.conclude(f.subject()+" left without giving a reason five minutes after a rebalance, which is the default max.poll.interval.ms.",
 			FaultSlow, FaultDeployment)
 	case c.reasoned && c.clues[i].kind == logs.Preparing && !slices.ContainsFunc(c.clues, ofKind(logs.MemberLeft)):
-		f.conclude(f.subject()+` left the group, and this log lacks the "has left group" line with its reason.`, FaultDeployment, FaultSlow)
+		f.conclude(f.subject()+` left the group, and this log lacks the "has left group" line with its reason.`,
+			FaultDeployment, FaultSlow)
 	default:
 		f.conclude(f.subject()+" left the group without giving a reason.", FaultDeployment, FaultSlow)
 	}

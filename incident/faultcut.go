@@ -89,9 +89,11 @@ func (c *classifier) noteHiddenEvictions(all []Fault, hasAssignments bool) {
 	}
 	for i := range all {
 		if f := &all[i]; f.Symptom == SymptomLateJoin && f.Detail == NoDetail && len(f.Kinds) > 1 && !f.ordinaryWait() {
-			if f.Detail = faultdetail.Filtered; c.joinKeptSize(f) {
+			f.Detail = faultdetail.Filtered
+			if c.joinKeptSize(f) {
 				f.Also = []FaultKind{FaultCrash, FaultNetwork}
-				f.Evidence = "A rebalance waited " + roughly(elapsed(f.At, f.Until)) + " and lost a member: one joined, and the group did not grow."
+				f.Evidence = "A rebalance waited " + roughly(elapsed(f.At, f.Until)) +
+					" and lost a member: one joined, and the group did not grow."
 				f.conclude("The log seems filtered, so it does not show that removal.", stale, FaultSlow, FaultPause)
 			} else {
 				f.Also = []FaultKind{stale, FaultNetwork}
@@ -104,13 +106,14 @@ func (c *classifier) noteHiddenEvictions(all []Fault, hasAssignments bool) {
 
 // joinKeptSize reports whether a new member began a wait, and the group was no larger after it.
 func (c *classifier) joinKeptSize(wait *Fault) bool {
-	size, joined := int32(0), false
+	var previous clue // the end of the last join phase
+	joined := false
 	for _, e := range c.clues {
 		switch {
 		case e.kind == logs.Completing && e.at >= wait.Until:
-			return joined && e.members > 0 && e.members <= size
+			return joined && e.generation == previous.generation+1 && e.members > 0 && e.members <= previous.members
 		case e.kind == logs.Completing, e.kind == logs.EmptyGroup:
-			size = e.members
+			previous = e
 		case e.kind == logs.Preparing:
 			joined = e.reason == trace.MemberJoined
 		}

@@ -167,7 +167,8 @@ func (f *Fold) fromCoordinator(g *group, w int32, e *logs.Event) {
 		g.clues.lostMemberID(e, &f.clueRoom)
 		return
 	}
-	if g.noteEarlierRemoval(e); g.delayedRequest(e) {
+	g.noteEarlierRemoval(e)
+	if g.delayedRequest(e) {
 		g.formerOwner(e).delayedAt = e.At
 		return
 	}

@@ -238,7 +238,8 @@ func (d *draft) placeStart(l *life) {
 	d.placeConsumerStart(&a, l)
 	first := d.story.lives[slices.IndexFunc(d.story.lives, func(o *life) bool { return o.instance == l.instance })]
 	// A classic group replaces a member whose instance ID is in use. Any other join follows a removal that the log omits.
-	wasInUse := l.consumer || slices.ContainsFunc(d.story.lives, func(o *life) bool { return o.instance == l.instance && o.end == replaced })
+	displaced := func(o *life) bool { return o.instance == l.instance && o.end == replaced }
+	wasInUse := l.consumer || slices.ContainsFunc(d.story.lives, displaced)
 	if l.instance != "" && first.process != l.process && wasInUse {
 		d.duplicates(&a, first.process)
 	}
@@ -292,8 +293,9 @@ func (d *draft) placeWait(i int) {
 	if transient(kind) {
 		a.lasts = s.at(end) - a.at - justTime
 	} else if f := d.fleetOf(p); fault.Detail == faultdetail.Filtered { // its eviction ended the wait
-		lastBeat := s.at(end) - f.duration(sessionTimeout)
-		a.at, a.aims = min(a.at, max(lastBeat+f.heartbeat()/2, s.at(max(s.before(from, logs.AssignmentReceived), 0))+shortJoin)), end
+		silent := s.at(end) - f.duration(sessionTimeout) + f.heartbeat()/2
+		lastAssigned := s.at(max(s.before(from, logs.AssignmentReceived), 0))
+		a.at, a.aims = min(a.at, max(silent, lastAssigned+shortJoin)), end
 	}
 	if stillAway := fault != nil && fault.Kinds[0] == incident.FaultCrash; stillAway && transient(kind) {
 		a.ends, a.lasts, a.guessed = -1, s.length+pastLog-a.at, true

@@ -185,8 +185,8 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	return result, err
 }
 
-// guessesHarm reports whether a filtered log shows at most that members shut down. Their waits and their replacements
-// decide the downtime, so the gain of any fix would be a guess.
+// guessesHarm reports whether a filtered log shows no fault, or shutdowns as the likeliest one. The waits and the
+// replacements that it omits decide the downtime, so the gain of any fix would be a guess.
 func (r *Reproduction) guessesHarm(g *incident.Group, assume incident.FaultKind) bool {
 	if len(r.Causes) == 0 || assume != "" {
 		return false

@@ -36,7 +36,8 @@ func hasTimeline(g *incident.Group) bool {
 
 func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool, givenMembers int) *story {
 	s := &story{group: g.Name, faults: faults[max(0, len(faults)-mostSketched):], sketch: true, counted: g.Count, start: g.From, length: g.To.Sub(g.From)}
-	if s.ofBroker, s.consumer = !g.ClientView, consumer; consumer {
+	s.ofBroker, s.consumer = !g.ClientView, consumer
+	if consumer {
 		s.counted = g.EpochCount
 	}
 	static := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomFenced }) ||

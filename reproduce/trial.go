@@ -119,8 +119,9 @@ func (s *story) kinds() []logs.Kind {
 	}
 	expiry := slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Reason == trace.SessionExpired })
 	filtered := slices.ContainsFunc(s.faults, func(f incident.Fault) bool { return f.Detail == faultdetail.Filtered })
+	provesNoExpiry := s.reasons && !expiry && !filtered
 	for _, k := range details {
-		if k == logs.MemberFailed && s.reasons && !expiry && !filtered || slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Kind == k }) {
+		if k == logs.MemberFailed && provesNoExpiry || slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Kind == k }) {
 			all = append(all, k)
 		}
 	}

@@ -186,7 +186,10 @@ func TestASketchHasEachRemovalOfTheBrokerLog(t *testing.T) {
 	for _, c := range []struct{ events, others, removal string }{
 		{eventAt("5m", "stall", `who = "app-3"`, `for = "100s"`, `every = "4m"`, "times = 2"), sizes, "has left group"},
 		{eventAt("5m", "slow-revoke", `who = "app-2"`, `for = "100s"`) + scaleUp, sizes, "haven't joined"},
-		{eventAt("5m", "slow-assign", `who = "leader(app)"`, `for = "55s"`) + scaleUp, sizes + "Assignment|joins group|", "has failed"},
+		{
+			eventAt("5m", "slow-assign", `who = "leader(app)"`, `for = "55s"`) + scaleUp,
+			sizes + "Assignment|joins group|", "has failed",
+		},
 	} {
 		saveLog(t, twelveMinutes, poll, c.events)
 		grepLog(t, regexp.MustCompile(c.others+c.removal).MatchString)

@@ -233,7 +233,7 @@ func UnreplacedHint(g *incident.Group, f *incident.Fault) string {
 	case d.noneFollowed(f, false) && !d.desertedBy(d.faults[rank-1]):
 		return asInScaleDown + mayFail
 	case d.severalStayedAway(f):
-		return " Those client IDs did not return for minutes." + mayFail
+		return " Those consumers did not return for minutes." + mayFail
 	}
 	return ""
 }
