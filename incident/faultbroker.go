@@ -148,30 +148,6 @@ func (c *classifier) index() {
 	}
 }
 
-// joins reports whether a broker's clue adds a member. A filter may leave only the start of the rebalance that it causes.
-func (c clue) joins() bool {
-	return c.kind == logs.MemberAdded || c.kind == logs.Preparing && c.reason == trace.MemberJoined
-}
-
-// startsGroup reports whether a clue begins the first rebalance of a group. A filter may leave no other join of the startup.
-func (c clue) startsGroup() bool { return c.kind == logs.Preparing && c.generation == 0 }
-
-// removal reports whether a broker's clue ends a membership, and how.
-func (c clue) removal() (Symptom, bool) {
-	because := func(r trace.Reason) bool { return c.kind == logs.Preparing && c.reason == r }
-	switch {
-	case c.kind == logs.MemberFailed, because(trace.SessionExpired):
-		return SymptomExpired, true
-	case c.kind == logs.NotRejoined, c.kind == logs.NotSynced, because(trace.SyncExpired):
-		return SymptomNotRejoined, true
-	case c.kind == logs.MemberLeft, because(trace.Left) && c.member != "":
-		return SymptomLeft, true
-	case c.kind == logs.StaticReplaced, c.kind == logs.Fenced:
-		return SymptomReplaced, true
-	}
-	return SymptomUnusedID, c.kind == logs.PendingExpired
-}
-
 func (c *classifier) fault(i int, s Symptom) Fault {
 	e := c.clues[i]
 	f := Fault{Symptom: s, Member: e.member, Client: ClientOf(e.member), Since: logs.NoTime, At: e.at, Until: logs.NoTime, Lines: []logs.Place{e.place}}
