@@ -32,8 +32,11 @@ func (f *Fault) expiredAfterPollTimeout() bool {
 
 // patience returns for how long a member may be busy. kafkajs has no limit but its session timeout.
 func (f *Fault) patience() time.Duration {
-	if f.Library == logs.KafkaJS {
+	switch {
+	case f.Library == logs.KafkaJS:
 		return cmp.Or(f.limit, kafka.DefaultSession)
+	case f.behaviour().Library == logs.Connect:
+		return cmp.Or(f.limit, time.Minute) // a worker's rebalance.timeout.ms
 	}
 	return cmp.Or(f.limit, kafka.DefaultPollInterval)
 }

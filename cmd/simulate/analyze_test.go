@@ -27,7 +27,7 @@ var analyzeCases = []struct {
 	{"sync-fails.log", "BROKER ERROR", []string{"Unknown broker error", "too large for __consumer_offsets"}, "do not say"},
 	{"never-joined.log", "CANNOT JOIN", []string{"never became a member", "Raise session.timeout.ms"}, "was removed"},
 	{"time-at-both-ends.log", "EVICTION: scans lost 1 member, and then had no members (11:08:20)", nil, "11:08:21"},
-	{"only-member-gone.log", "EVICTION", []string{"Impact 0.8 partition-minutes", "shutdown without LeaveGroup"}, "waited 3h"},
+	{"only-member-gone.log", "EVICTION", []string{"Impact 0.8 consumer-minutes", "shutdown without LeaveGroup"}, "waited 3h"},
 	{"sarama-sessions.log", "FREQUENT REBALANCES: tickets rebalanced 5 times", nil, "coordinator move"},
 	{"consumer-protocol-healthy.log", "NO PROBLEM FOUND", nil, "DEBUG"},
 	{"aiokafka-bare.log", "EVICTION", []string{"confirm it slow processing", "event loop"}, "max.poll.records"},

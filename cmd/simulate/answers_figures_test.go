@@ -66,7 +66,7 @@ func TestOldInstanceIDsAddNoDowntime(t *testing.T) {
 		for _, later := range []string{"", eventAt("11m", "scale", `who = "app"`, "to = 2")} {
 			saveLog(t, head, fleet, rollout+later)
 			if got := figureAfter(t, "Impact", "analyze", "server.log"); math.Abs(got-want) > want/10 {
-				t.Errorf("%d members, then %q: analyze estimates %v partition-minutes, and the run has %v", size, later, got, want)
+				t.Errorf("%d members, then %q: analyze estimates %v consumer-minutes, and the run has %v", size, later, got, want)
 			}
 		}
 	}

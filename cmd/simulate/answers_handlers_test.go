@@ -37,7 +37,7 @@ func TestFailedWritesAreNotChargedWithTheStartup(t *testing.T) {
 	saveLog(t, underLoad(30), fleetOf("java", 4, "0s", false),
 		eventAt("5m", "restart", `who = "app-3"`, "graceful = false", `down = "7m"`)+
 			eventAt("22m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "90s"`))
-	wantAll(t, flatOutput("analyze", "server.log"), "BROKER ERROR", "no rebalance logged in this incident", "partition-min")
+	wantAll(t, flatOutput("analyze", "server.log"), "BROKER ERROR", "no rebalance logged in this incident", "consumer-min")
 }
 
 func TestTuneNamesTheFloorFaultBehindItsOtherChanges(t *testing.T) {

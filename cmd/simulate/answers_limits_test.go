@@ -70,7 +70,7 @@ func TestBystandersOfACooperativeRebalanceHaveNoDowntime(t *testing.T) {
 		t.Chdir(t.TempDir())
 		events := eventAt("5m", "stall", `who = "app-2"`, `for = "7m"`) + eventAt("6m", "scale", `who = "app"`, fmt.Sprint("to = ", members+1))
 		saveLog(t, halfAnHour, fleetOf("java", members, "0s", false)+"\nconfig.partition.assignment.strategy = \"cooperative-sticky\"", events)
-		wantAll(t, screenOf(t, "analyze", "server.log"), "Impact 5.0 partition-minutes")
+		wantAll(t, screenOf(t, "analyze", "server.log"), "Impact 5.0 consumer-minutes")
 	}
 }
 

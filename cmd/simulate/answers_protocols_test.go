@@ -112,7 +112,7 @@ func TestAnalyzeSaysThatNoMemberIsLeft(t *testing.T) {
 			for _, fault := range []string{eventAt("8m", "kill", target), eventAt("8m", "stall", target, `for = "2h"`)} {
 				saveLog(t, halfAnHour, fleet, fault)
 				screen, deserted := screenOf(t, "analyze", "server.log"), who == "app"
-				if strings.Contains(screen, "then had no") != deserted || deserted && strings.Contains(screen, "partition-minutes") {
+				if strings.Contains(screen, "then had no") != deserted || deserted && strings.Contains(screen, "-minutes") {
 					t.Errorf("%s\n%s", fault, screen)
 				}
 			}

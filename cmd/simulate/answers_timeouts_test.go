@@ -40,7 +40,7 @@ func TestAnalyzeAssumesTheSessionTimeoutOfTheLibrary(t *testing.T) {
 		saveLog(t, underLoad(12), fleetOf(client, 4, "0s", false), eventAt("6m", "kill", `who = "app-2"`))
 		editLog(t, func(log string) string { return withSharedClientID(log, defaultClientID(client)) })
 
-		wantAll(t, screenOf(t, "analyze", "server.log"), "Impact "+want+" partition-minutes")
+		wantAll(t, screenOf(t, "analyze", "server.log"), "Impact "+want+" consumer-minutes")
 	}
 }
 
@@ -345,7 +345,7 @@ func TestAnalyzeTakesTheRebalanceTimeoutFromTheFencing(t *testing.T) {
 
 		screen := flatOutput("analyze", "server.log")
 
-		wantAll(t, screen, fmt.Sprintf("Impact %d.0 partition-minutes", minutes))
+		wantAll(t, screen, fmt.Sprintf("Impact %d.0 consumer-minutes", minutes))
 		wantNone(t, screen, "default timeouts")
 	}
 }

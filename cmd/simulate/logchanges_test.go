@@ -222,8 +222,8 @@ func TestAnalyzeTellsADeploymentFromAScaleDown(t *testing.T) {
 
 func TestAnalyzeDoesNotCallTheTimeBetweenPollsDowntime(t *testing.T) {
 	for want, events := range map[string]string{
-		"partition-minutes down or busy": eventAt("2m", "stall", `who = "app-1"`, `for = "6m"`),
-		"partition-minutes of downtime":  eventAt("2m", "kill", `who = "app-1"`),
+		"consumer-minutes down or busy": eventAt("2m", "stall", `who = "app-1"`, `for = "6m"`),
+		"consumer-minutes of downtime":  eventAt("2m", "kill", `who = "app-1"`),
 	} {
 		if a := answerTo(t, brokerLog(t, fleetOf("java", 3, "1s", false), "", events)); !strings.Contains(a.screen, want) {
 			t.Errorf("want %q, got %s", want, a.screen)

@@ -85,7 +85,7 @@ func TestDowntimeGrowsWithEachTimeoutOfLibrdkafka(t *testing.T) {
 			log := ""
 			for n := 1; n <= 5; n++ {
 				log += fmt.Sprintf("%%4|%d.000|%s\n", clockAt(n*gap).Unix(), message)
-				wantAll(t, analyzePod(t, log), fmt.Sprintf("Impact %d.0 partition-minutes", n*minutes))
+				wantAll(t, analyzePod(t, log), fmt.Sprintf("Impact %d.0 consumer-minutes", n*minutes))
 			}
 		}
 	}

@@ -88,7 +88,7 @@ func TestOneConsumersLogSpeaksForThoseThatStalledWithIt(t *testing.T) {
 	saveLogs("6m")
 	screen := screenOf(t, "analyze", "server.log", "app.log")
 	wantAll(t, screen, "The log of app-3 has", "Read timed out", "Fix 1 Repair the service")
-	wantAll(t, screen, "2.0 partition-minutes") // four members for 30s each
+	wantAll(t, screen, "2.0 consumer-minutes") // four members for 30s each
 	wantNone(t, screen, "default timeouts")
 	screen = screenOf(t, "reproduce", "server.log", "app.log", "-o", "r.toml")
 	wantAll(t, screen, "Fix Repair the service")
@@ -107,7 +107,7 @@ func TestStaticMembersThatStalledTogetherShareTheLoggedTimeouts(t *testing.T) {
 	log := keepLines(blockedConsumerLog, func(line string) bool { return !strings.Contains(line, "LeaveGroup") })
 	save(t, "app.log", strings.NewReplacer("00:06:50", "00:07:40", "[Consumer ", "[Consumer instanceId=app-3, ").Replace(log))
 	// Each of four members is away for its poll interval and then for its session timeout.
-	wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), "app-3 did not poll", "Its log has", "Read timed out", "5.0 partition-minutes")
+	wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), "app-3 did not poll", "Its log has", "Read timed out", "5.0 consumer-minutes")
 }
 
 func TestALogIsNotCreditedToAClientWithALongerName(t *testing.T) {

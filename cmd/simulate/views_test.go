@@ -48,7 +48,7 @@ func TestSingleLinesOfClients(t *testing.T) {
 	const pollTimeout = "%4|1610634034.520|MAXPOLL|rdkafka#consumer-1| [thrd:main]: Application maximum poll interval (30000ms) " +
 		"exceeded by 55ms (adjust max.poll.interval.ms for long-running message processing): leaving group"
 	for _, c := range []struct{ log, want, not string }{
-		{pollTimeout, "0.5 partition-minutes", "default timeouts"},
+		{pollTimeout, "0.5 consumer-minutes", "default timeouts"},
 		{
 			`{"level":"ERROR","timestamp":"2026-01-04T13:01:28.691Z","logger":"kafkajs",` +
 				`"message":"[Consumer] Crash: KafkaJSNumberOfRetriesExceeded: Connection timeout","groupId":"app"}`,

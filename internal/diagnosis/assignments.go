@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis/finding"
 )
 
 // partitionsPerMember returns the mean size of the clients' assignments, or 0 if the logs show none. While a member is away, the
@@ -43,4 +44,15 @@ func (d *diagnoser) meanAssignment(before logs.Instant) float64 {
 		}
 	}
 	return float64(sum) / float64(max(1, clients))
+}
+
+// sharePartitions gives all incidents of a group one unit of downtime. Client logs often cover only some episodes.
+func sharePartitions(all []finding.Incident) {
+	known := first(all, func(in *finding.Incident) bool { return in.Partitions > 0 })
+	for i := range all {
+		if in := &all[i]; known != nil && in.Partitions == 0 {
+			in.Partitions = known.Partitions
+			in.Downtime = in.PartitionTime(in.Downtime)
+		}
+	}
 }

@@ -78,6 +78,7 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	}
 	byHarm := func(a, b finding.Incident) int { return finding.Compare(&a, &b) }
 	stable.Sort(all, byHarm)
+	sharePartitions(all)
 	all = foldRepeats(all)
 	for i := range all {
 		slices.Sort(all[i].Starts)
@@ -107,7 +108,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		if i < 0 {
 			empty := finding.Incident{
 				Group: in.Group, From: in.From, To: in.To, Findings: in.Findings, Title: in.Title, Routine: in.Routine,
-				Ongoing: in.Ongoing, Members: in.Members, Further: in.Further,
+				Ongoing: in.Ongoing, Members: in.Members, Further: in.Further, Partitions: in.Partitions,
 			}
 			i, folded = len(folded), append(folded, empty)
 		}
@@ -115,10 +116,11 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		if !in.Continues {
 			sum.Count, sum.Starts = sum.Count+in.Count, append(sum.Starts, in.Starts...)
 		}
-		sum.OnePartition, sum.Unfinished = sum.OnePartition || in.OnePartition, sum.Unfinished || in.Unfinished
+		sum.Unfinished, sum.DelaysTasks = sum.Unfinished || in.Unfinished, sum.DelaysTasks || in.DelaysTasks
 		sum.DefaultTimeouts, sum.MaybeBusy = sum.DefaultTimeouts || in.DefaultTimeouts, sum.MaybeBusy || in.MaybeBusy
 		sum.Session, sum.SessionFromWait = cmp.Or(sum.Session, in.Session), sum.SessionFromWait || in.SessionFromWait
 		sum.AllStopped, sum.KeptPolling = sum.AllStopped || in.AllStopped, sum.KeptPolling || in.KeptPolling
+		sum.OthersConsumed = sum.OthersConsumed || in.OthersConsumed
 		sum.Restarts = append(sum.Restarts, in.Restarts...)
 		sum.Harm += time.Duration(in.Count) * in.Harm
 		sum.Downtime += time.Duration(in.Count) * in.Downtime

@@ -52,12 +52,14 @@ type Incident struct {
 
 	// The impact of all occurrences.
 	Downtime         time.Duration // partition-time, estimated; 0 if unknown
-	OnePartition     bool          // the logs do not show how many partitions a member has, so Downtime counts one
+	Partitions       float64       // of a member, on average; 0 if the logs show none, and Downtime is then in consumer-time
 	Session          time.Duration // the session timeout that Downtime assumes; 0 if it needs none, or a consumer listed it
 	SessionFromWait  bool          // only the length of a deployment's rebalance put Session above the default
 	DefaultTimeouts  bool          // Downtime rests on other timeouts that the logs do not show
-	AllStopped       bool          // Downtime is mostly a long rebalance, and assumes that it stopped every member
+	AllStopped       bool          // Downtime assumes that a long rebalance or a lost coordinator stopped every member
+	OthersConsumed   bool          // Downtime assumes that a long rebalance stopped only the late member, and moved no partition
 	KeptPolling      bool          // Downtime leaves out a hang that may have come before an expiry
+	DelaysTasks      bool          // a Connect worker was removed, so the downtime depends on a delay that the logs do not show
 	MaybeBusy        bool          // Downtime includes time between polls, in which a member may have been processing
 	HealthyEvictions int
 	MaybeHealthy     int // further evictions, of members that may have been dead
@@ -184,3 +186,8 @@ type Explanation struct {
 
 // Candidate is a possible cause and the log line or metric that would confirm it.
 type Candidate struct{ Cause, Check string }
+
+// PartitionTime converts consumer-time to the unit of Downtime.
+func (in *Incident) PartitionTime(d time.Duration) time.Duration {
+	return time.Duration(float64(d) * cmp.Or(in.Partitions, 1))
+}

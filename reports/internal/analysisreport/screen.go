@@ -236,7 +236,8 @@ func (t *analysisText) fixes(f *finding.Finding, most int) {
 func impact(in *finding.Incident) []string {
 	downtime, note := "Downtime unknown", ""
 	if in.Downtime > 0 {
-		downtime, note = textfmt.PartitionMinutes(in.Downtime)+" partition-minutes of downtime", "The downtime is an estimate"
+		amount := textfmt.PartitionMinutes(in.Downtime) + " " + downtimeOf(in) + "-minutes"
+		downtime, note = amount+" of downtime", "The downtime is an estimate"
 		var assumed []string
 		if in.Session > 0 {
 			assumed = append(assumed, "a "+metrics.Duration(in.Session)+" session timeout")
@@ -244,11 +245,10 @@ func impact(in *finding.Incident) []string {
 		if in.DefaultTimeouts {
 			assumed = append(assumed, "default timeouts")
 		}
-		if in.OnePartition {
-			assumed = append(assumed, "1 partition per member")
-		}
 		if in.AllStopped {
 			assumed = append(assumed, "that all members stopped")
+		} else if in.OthersConsumed {
+			assumed = append(assumed, "that the other members kept consuming")
 		}
 		if in.KeptPolling {
 			assumed = append(assumed, "no hang before the expiry")
@@ -260,12 +260,14 @@ func impact(in *finding.Incident) []string {
 			note += " If your timeout is shorter, the old members were busy or hung until they were killed."
 		}
 		if in.MaybeBusy {
-			downtime = textfmt.PartitionMinutes(in.Downtime) + " partition-minutes down or busy"
+			downtime = amount + " down or busy"
 			note = strings.Replace(note, "downtime", "figure", 1)
 			if len(in.Findings[0].Candidates) == 0 { // otherwise their fixes need the room
 				note += " It includes the time between polls, although a long batch is not downtime."
 			}
 		}
+	} else if in.DelaysTasks {
+		note = "The tasks can stay unassigned for scheduled.rebalance.max.delay.ms (5m by default)."
 	}
 	evictions := metrics.Plural(in.HealthyEvictions, "healthy eviction")
 	if in.MaybeHealthy > 0 {
@@ -278,6 +280,14 @@ func impact(in *finding.Incident) []string {
 		rebalances = metrics.Plural(in.Rebalances, "epoch bump")
 	}
 	return []string{downtime + "; " + evictions + "; " + rebalances, note}
+}
+
+// downtimeOf names what the downtime of an incident counts.
+func downtimeOf(in *finding.Incident) string {
+	if in.Partitions == 0 {
+		return "consumer"
+	}
+	return "partition"
 }
 
 func healthyEvictions(in *finding.Incident) string {
@@ -317,7 +327,7 @@ func (a *Analysis) repeats(in *finding.Incident) string {
 func (a *Analysis) otherIncidents(incidents []finding.Incident) textfmt.Table {
 	table := textfmt.Table{Head: []string{"", "Other incidents", "When", "Downtime", "Healthy evictions"}, Align: "lllrr"}
 	if incidents[0].Downtime == 0 { // otherwise the impact above gives the unit, and says what the figures assume
-		table.Head[3], table.Head[4] = "Est. downtime,\npartition-min", "Healthy\nevictions"
+		table.Head[3], table.Head[4] = "Est. downtime,\n"+downtimeOf(&incidents[0])+"-min", "Healthy\nevictions"
 	}
 	for i := 1; i < len(incidents); i++ {
 		in := &incidents[i]
