@@ -74,10 +74,7 @@ func sessionBelowRequestTimeout(v *view) {
 		if !profileOf(s.plan).OnJava() || c.SessionTimeout >= noticed+c.ReconnectMax {
 			continue
 		}
-		instead := "raise the session timeout to " + in(need) + ", or lower " + requestTimeout
-		if !v.crashes(s.plan.Group) { // otherwise longerSession names that cost
-			instead += "; a longer session timeout delays each failover"
-		}
+		instead := "lower " + requestTimeout + ", or raise the session timeout to " + in(need)
 		fix := v.longerSession(s.plan, instead, s.to+sessionTimeout, need)
 		if fix.set != "" && v.expiresAnyway(s, need) {
 			fix = cure{instead: "lower " + requestTimeout + ". A session timeout of " + in(need) + " would also do, but can prolong " +
@@ -164,7 +161,7 @@ func (v *view) outlastsSession(e *scenario.Event, path, what string, isolated bo
 			continue
 		}
 		enough := max(v.sessionFor(&f.Plan, rare(e.For)), remedy.SessionForDrop(f.Fleet, e, rare(e.For)))
-		fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough)+", which also delays each failover", f.sessionKey, enough)
+		fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough)
 		rareHeartbeats := !c.ConsumerProtocol && 3*c.HeartbeatInterval > c.SessionTimeout
 		switch probe := liveness.InPause(f.Fleet); {
 		case !cut && rareHeartbeats && answer.Covering(rare(e.For), answer.DefaultHeartbeat) <= c.SessionTimeout:

@@ -111,7 +111,7 @@ func (v *view) awayTooLong(path string, end *scenario.Event, f running, away tim
 	case !c.ConsumerProtocol: // there, the rebalances that a longer session avoids do not stop the other members
 		need := v.sessionFor(&f.Plan, away)
 		instead = v.longerSession(&f.Plan, "restart sooner, "+dynamic+", or raise the session timeout to "+in(need)+
-			", which leaves the member's partitions unconsumed for the whole restart", f.sessionKey, need).instead
+			" (the member's partitions then wait for the whole restart)", f.sessionKey, need).instead
 	}
 	v.report(path, cure{instead: instead}, // a --set would add downtime
 		"%sa static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+

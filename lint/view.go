@@ -275,7 +275,7 @@ func (v *view) sessionFor(p *consumers.Plan, silence time.Duration) time.Duratio
 }
 
 // longerSession says to choose a longer session for a plan, and how to try it where the broker and the client take one as
-// long.
+// long. The advice has to end with that change, because its cost is appended.
 func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Duration) cure {
 	if p.Config.ConsumerProtocol {
 		instead = strings.Replace(instead, "the session timeout", "the group's "+keyOf(p, sessionTimeout), 1)
@@ -304,6 +304,8 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 		instead += "; a longer session timeout also prolongs each crash in this scenario"
 	case hangs:
 		instead = "fix the stall first, because a longer session timeout prolongs a static member's outage. Then " + instead
+	default:
+		instead += ", which also delays each failover"
 	}
 	if most := v.ConsumerBounds.MaxSessionTimeout; p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.consumer.max.session.timeout.ms (" + in(most) + ")"}
