@@ -34,11 +34,14 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, s.dailyRuns())
 	gains := min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
 	// The chosen settings leave a hang as it is. Run has already weighed dynamic membership against a longer session.
-	unrivalled := s.best == s.present || o.ID == answer.LowerPoll || o.ID == answer.Dynamic
+	onlyForSafety := a.Daily.Current-a.Daily.Chosen < safety.ForRestart
+	unrivalled := onlyForSafety || o.ID == answer.LowerPoll || o.ID == answer.Dynamic
 	decisive := 2*downtime <= a.Daily.Chosen || unrivalled
 	onlySoftens := a.Applies(answer.Static) || a.Applies(answer.Cooperative)
 	asGood := downtime < a.Daily.Current && impact.Material(a.Daily.Chosen.Seconds(), downtime.Seconds(), 0) <= 0
-	if preferable := gains && decisive || onlySoftens && asGood; s.faults.Err != nil || !preferable {
+	// Streams tasks that move lose their state without a volume, so run and lint put the volume first.
+	precedes := o.ID == answer.PersistState && a.Applies(answer.LeaveOnClose) && downtime < a.Daily.Current
+	if preferable := gains && decisive || onlySoftens && asGood || precedes; s.faults.Err != nil || !preferable {
 		return nil
 	}
 	complements := evictions > chosenEvictions

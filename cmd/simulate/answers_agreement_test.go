@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"simulate/internal/drawn"
 	"simulate/internal/testenv"
 )
 
@@ -272,4 +273,56 @@ per-record = "25ms"
 pod.kind = "deployment"
 autoscaler = { min = 2, max = 12, lag = 500, stabilization = "30s" }`)
 	wantAll(t, screenOf(t, "run", "app.toml"), "Fix Raise the autoscaler's minimum", "--set-b fleet.g.autoscaler.min=")
+}
+
+// A change for the safety floor saves no downtime, so it does not compete with the option of run.
+func TestTuneNamesTheOptionOfRunBesideAChangeForTheFloor(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("connect", 4, "0s", false), eventAt("10m", "kill", `who = "app-3"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "A) rebalance delay of 1m", "Try A")
+	wantAll(t, screenOf(t, "tune", "app.toml"), `try "rebalance delay of 1m" first`, "session.timeout.ms=45000")
+}
+
+func TestPollTimeoutsOfMostMembersOutrankTheWaitForOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for size := 3; size <= 7; size++ {
+		last := fmt.Sprintf("who = \"app-%d\"", size)
+		events := eventAt("2m20s", "stall", last, `for = "6m"`)
+		for member := 1; member < size; member++ {
+			events += eventAt("2m", "stall", fmt.Sprintf("who = \"app-%d\"", member), `for = "5m10s"`)
+		}
+		saveLog(t, twelveMinutes, fleetOf("java", size, "0s", false), events)
+		screen := screenOf(t, "analyze", "server.log")
+		wantAll(t, screen, fmt.Sprintf("POLL TIMEOUT: app lost %d members", size))
+		wantNone(t, screen, "CooperativeStickyAssignor")
+	}
+}
+
+func TestReproduceAccountsForEachCandidateInItsHeadline(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", drawn.Plant(165000120).Text())
+	saveLogOfApp(t)
+	wantAll(t, reproduceOutput(t, "server.log", "--client", "aiokafka"),
+		"REPRODUCED: restart without LeaveGroup, slow processing or", "no run matched the log: slow-processing")
+}
+
+func TestEveryCommandPutsTheVolumeBeforeLeavingOnClose(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("streams", 4, "15s", false) + "\npod = {}\nconfig = { restore-time = \"40s\", session.timeout.ms = 120000 }"
+	saveLog(t, lightLoad(20), fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "--set-b event.1.kind=statefulset")
+	wantAll(t, screenOf(t, "tune", "app.toml"), `try "a StatefulSet with volumes" first`)
+	wantAll(t, flatOutput("lint", "app.toml"), "persistent volume (a StatefulSet in Kubernetes) first")
+	longName := strings.Repeat("n", 70) + ".toml" // it leaves room for only one note
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", longName), "need a persistent volume first")
+}
+
+func TestRunAndTuneSayThatMembersStalledTogether(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("java", 4, "0s", false), eventAt("2m", "stall", `who = "app"`, `for = "6m"`))
+	for _, command := range []string{"run", "tune"} {
+		wantAll(t, screenOf(t, command, "app.toml"), "stalled together, so check what they share")
+	}
 }

@@ -107,3 +107,16 @@ func TestTuneDefersATimeoutThatWorsensTheCause(t *testing.T) {
 		wantNone(t, screen, "--apply")
 	}
 }
+
+func TestBriefPausesOfAGroupThatKeepsUpAreNoAlarm(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for pauses, want := range map[string]string{
+		`"cpu-throttling"`:                   "OK: ",
+		`{ every = "3s", for = "300ms" }`:    "OK: ",
+		`{ every = "20s", for = "2s" }`:      "% of the time",
+		`{ every = "800ms", for = "400ms" }`: "% of the time",
+	} {
+		saveApp(t, lightLoad(5), "count = 3\npauses = "+pauses, "")
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), want, "pauses")
+	}
+}

@@ -139,6 +139,7 @@ type Blame struct {
 	HealthyEvictions int
 	BySession        bool // the session timeout caused one of them
 	Blocking         bool // a rebalance was stuck on it
+	Shared           bool // three or more members stalled at once
 	Stale            bool // a member stayed in the group after its process had exited
 	Guessed          bool // the scenario only assumes the fault
 	Rolling          bool // its crashes are all part of rolling restarts

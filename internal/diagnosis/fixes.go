@@ -159,13 +159,13 @@ func (d *diagnoser) unlessStreams(fixes []answer.Fix) []answer.Fix {
 	return fixes
 }
 
-// mostMembersTimeOut reports whether poll timeouts keep removing most of a group, so that few members are left to keep consuming.
+// mostMembersTimeOut reports whether poll timeouts removed most of a group, so that few members are left to keep consuming.
 func (d *diagnoser) mostMembersTimeOut() bool {
 	clients := map[string]bool{}
 	for _, f := range d.faultsThat(timedOut) {
 		clients[f.Client] = true
 	}
-	return d.pollTimeouts.count >= loopCount && len(clients) > 1 && 2*len(clients) > d.Members
+	return len(clients) > 1 && 2*len(clients) > d.Members
 }
 
 // onlyIfBusy adds its condition to the advice to take fewer records. Logs do not show whether a consumer was busy.

@@ -28,7 +28,7 @@ func (d *diagnoser) worstStuck() *incident.Stuck {
 
 // dominantStuck is stuck, unless the wait matters less than a problem that repeats.
 func (d *diagnoser) dominantStuck() findings {
-	repeats := d.evictions.count > 1 || d.pollTimeouts.count >= loopCount
+	repeats := d.evictions.count > 1 || d.pollTimeouts.count >= loopCount || d.mostMembersTimeOut()
 	if s := d.worstStuck(); s != nil && (s.Evident && repeats || !s.Open && d.swingsCostMost()) {
 		return nil
 	}

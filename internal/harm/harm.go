@@ -198,6 +198,8 @@ func (f *Fault) Blame() *answer.Blame {
 			seen[o.Who], b.Members = true, append(b.Members, o.Who)
 		}
 	}
+	apart := func(o *Occurrence) bool { return o.At.Sub(f.Worst().At).Abs() > Noticeable }
+	b.Shared = f.Kind == answer.Stall && len(b.Members) > 2 && !slices.ContainsFunc(f.Occurrences, apart)
 	for _, r := range f.Removals {
 		if r.Healthy {
 			b.HealthyEvictions++

@@ -285,6 +285,8 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 		return tryFirst(a) + ", then tune again; the settings below prevent evictions that it leaves"
 	case a.Better != nil && len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor):
 		return tryFirst(a) + "; the settings below are for the safety floor"
+	case a.Better != nil && a.Better.ID == answer.PersistState && a.Applies(answer.LeaveOnClose):
+		return tryFirst(a) + ", then tune again"
 	case a.Better != nil:
 		return tryFirst(a) + ", then tune again; the settings below may be needless"
 	case a.Problem != "":

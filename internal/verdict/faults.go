@@ -318,10 +318,10 @@ func recurrence(fault *harm.Fault) string {
 	if fault.Kind == answer.Pause && fault.Worst().Verb != "" { // random pauses are too many to count
 		verb = " paused "
 	}
-	apart := func(o *harm.Occurrence) bool { return o.At.Sub(fault.Worst().At).Abs() > harm.Noticeable }
 	if n := len(fault.Occurrences); verb != "" && len(members) == 1 && n > 1 {
 		onset := ""
-		if first := fault.Earliest(); apart(first) && fault.Kind != answer.Crash { // the cause describes the worst one
+		first := fault.Earliest()
+		if fault.Worst().At.Sub(first.At) > harm.Noticeable && fault.Kind != answer.Crash { // the cause describes the worst one
 			onset = ", first at " + at(first.At)
 		}
 		return "In all, " + textfmt.Short(members[0]) + verb + metrics.Times(n) + onset + "."
@@ -332,7 +332,7 @@ func recurrence(fault *harm.Fault) string {
 	for i, who := range members {
 		members[i] = textfmt.Short(who)
 	}
-	if fault.Kind == answer.Stall && len(members) > 2 && !slices.ContainsFunc(fault.Occurrences, apart) {
+	if fault.Blame().Shared {
 		return textfmt.Listed(members) + " stalled together, so check what they share."
 	}
 	return "In all, this affected " + textfmt.Listed(members) + "."

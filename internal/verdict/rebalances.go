@@ -3,7 +3,6 @@ package verdict
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -142,7 +141,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		}
 	case trace.IsDead(blocker.Because) && w.Of.By != "":
 		activity += " Reason: " + textfmt.Short(w.Of.By) + "."
-	case w.Of.Who != blocker.Who || w.Of.Kind == answer.Network && blocker.Because != trace.CauseUnreachable:
+	case w.Of.Who != blocker.Who, w.Of.Kind == answer.Network && blocker.Because != trace.CauseUnreachable,
+		w.Of.Kind == answer.Coordinator && blocker.Because == trace.CauseLoading:
 		activity = strings.TrimSpace(g.happened(w.Of) + " " + activity)
 	case w.Of.CutShort > 0 && (w.Of.CutShort < w.Until || w.Of.Probed): // the blocker's link has the planned end of the fault
 		activity = g.happened(w.Of)
@@ -374,7 +374,11 @@ func (g *group) shortOutages(fault *harm.Fault) *answer.Finding {
 	if g.Partitions == 0 || downtime < time.Duration(g.Partitions)*harm.Noticeable || share <= 0.05 && !fault.Kind.Planned() {
 		return nil
 	}
-	brief := fmt.Sprintf("did not consume its partitions %.0f%% of the time", math.Ceil(100*share))
+	// CPU throttling and minor collections delay a record less than a fetch does. Other findings say if the lag grows.
+	if fault.Kind == answer.Pause && fault.Longest() < time.Second/2 && share <= 0.2 {
+		return nil
+	}
+	brief := fmt.Sprintf("did not consume its partitions %.0f%% of the time", max(1, 100*share))
 	return &answer.Finding{
 		Level: answer.Warn, Title: downtimeTitle, Summary: g.name + " " + brief, Brief: brief,
 		Cause: []string{g.happened(fault.Worst()), fmt.Sprintf("Each outage was shorter than %v.", harm.Noticeable)},

@@ -245,13 +245,13 @@ func impact(in *finding.Incident) []string {
 		if in.DefaultTimeouts {
 			assumed = append(assumed, "default timeouts")
 		}
+		if in.KeptPolling {
+			assumed = append(assumed, "no hang before the expiry")
+		}
 		if in.AllStopped {
 			assumed = append(assumed, "that all members stopped")
 		} else if in.OthersConsumed {
 			assumed = append(assumed, "that the other members kept consuming")
-		}
-		if in.KeptPolling {
-			assumed = append(assumed, "no hang before the expiry")
 		}
 		if assumed != nil {
 			note = "The downtime assumes " + textfmt.Listed(assumed)

@@ -157,9 +157,11 @@ func (p *page) candidates(advise bool) {
 	if p.a.LesserColumns {
 		lines[0] = "The logs cannot decide the other fault. Find it, then use --assume."
 	}
+	var unmatched []string
 	for _, c := range p.a.Candidates {
 		plausible := c.Mismatch == "" || c.Likeliest
 		if !plausible && p.extras < 2 {
+			unmatched = append(unmatched, c.Fault)
 			continue
 		}
 		line := fmt.Sprintf("%s: %s.", c.Fault, c.Signs)
@@ -167,6 +169,9 @@ func (p *page) candidates(advise bool) {
 			line += " If so, " + advice + "."
 		}
 		lines = append(lines, strings.TrimSpace(line+" "+c.Mismatch))
+	}
+	if unmatched != nil {
+		lines = append(lines, "Possible, but no run matched the log: "+strings.Join(unmatched, ", ")+".")
 	}
 	lines = append(lines, p.untestedFaults()...)
 	if p.All && slices.ContainsFunc(p.r.Causes, func(c reproduce.Cause) bool { return c.Handler }) {

@@ -70,6 +70,9 @@ func cause(a *safety.Assessment) string {
 	if during := f.Blame.During; during != "" {
 		text = textfmt.Capital(during.Name()) + ", ended by a " + phrase.BlameWords(f.Blame) + "."
 	}
+	if f.Blame.Shared {
+		text += " They stalled together, so check what they share."
+	}
 	if a.OmitsHarm() {
 		text += " In the scenario, " + f.Summary + "."
 	}
