@@ -406,8 +406,7 @@ func restartGap(v *view) {
 	})
 }
 
-// losesState reports whether a restarted Streams instance has to restore its state. A faster handover then only does so more often.
+// losesState reports whether a restarted Streams instance has a long restore. A faster handover then only repeats that more often.
 func (v *view) losesState(f *scenario.Fleet) bool {
-	c := &f.Plan.Config.Streams
-	return c.RestoreTime > 0 && (!c.PersistentState || v.IsDeployment(f))
+	return remedy.RestoresSlowly(f) && (!f.Plan.Config.Streams.PersistentState || v.IsDeployment(f))
 }

@@ -306,16 +306,18 @@ func TestReproduceAccountsForEachCandidateInItsHeadline(t *testing.T) {
 		"REPRODUCED: restart without LeaveGroup, slow processing or", "no run matched the log: slow-processing")
 }
 
-func TestEveryCommandPutsTheVolumeBeforeLeavingOnClose(t *testing.T) {
+func TestCommandsAgreeOnWhetherTheVolumeComesFirst(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	fleet := fleetOf("streams", 4, "15s", false) + "\npod = {}\nconfig = { restore-time = \"40s\", session.timeout.ms = 120000 }"
-	saveLog(t, lightLoad(20), fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
-	wantAll(t, screenOf(t, "run", "app.toml"), "--set-b event.1.kind=statefulset")
-	wantAll(t, screenOf(t, "tune", "app.toml"), `try "a StatefulSet with volumes" first`)
-	wantAll(t, flatOutput("lint", "app.toml"), "persistent volume (a StatefulSet in Kubernetes) first")
-	longName := strings.Repeat("n", 70) + ".toml" // it leaves room for only one note
-	wantAll(t, flatOutput("reproduce", "server.log", "-o", longName), "need a persistent volume first")
+	for restore, check := range map[string]func(*testing.T, string, ...string){"20s": wantNone, "70s": wantAll} {
+		fleet := fleetOf("streams", 4, "15s", false) + fmt.Sprintf("\npod = {}\nconfig = { restore-time = %q, session.timeout.ms = 120000 }", restore)
+		saveLog(t, lightLoad(20), fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
+		check(t, screenOf(t, "run", "app.toml"), "Fix Keep the state directory", "--set-b event.1.kind=statefulset")
+		check(t, screenOf(t, "tune", "app.toml"), `try "a StatefulSet with volumes" first`)
+		check(t, flatOutput("lint", "app.toml"), "persistent volume (a StatefulSet in Kubernetes) first")
+	}
+	// A log does not show the restore time. The long name leaves room for only one note.
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", strings.Repeat("n", 70)+".toml"), "need a persistent volume first")
 }
 
 func TestRunAndTuneSayThatMembersStalledTogether(t *testing.T) {

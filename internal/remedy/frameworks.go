@@ -168,3 +168,9 @@ func ColdRestore(f *scenario.Fleet) time.Duration {
 	}
 	return f.Plan.Config.Streams.RestoreTime
 }
+
+// RestoresSlowly reports whether a Streams task's restore can cost more than a member that leaves on close saves. That saves one
+// session timeout, but each task then moves about twice in a deployment.
+func RestoresSlowly(f *scenario.Fleet) bool {
+	return 2*f.Plan.Config.Streams.RestoreTime >= f.Plan.Config.SessionTimeout
+}

@@ -112,7 +112,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || c.Cause != "" || len(fault.Removals) > 0 && c.Renamed
 	speedsRecovery := slices.Contains(own, answer.Standbys) || slices.Contains(own, answer.PersistState) ||
 		slices.Contains(own, answer.LowerTasksDelay)
-	if speedsRecovery && (removable || f.Advises(answer.RemoveMember)) {
+	leavesFirst := f.Advises(answer.LeaveOnClose) && !slices.ContainsFunc(g.fleets, remedy.RestoresSlowly)
+	if speedsRecovery && (removable || leavesFirst || f.Advises(answer.RemoveMember)) {
 		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // these only soften a fault that can be removed
 	} else {
 		f.Fixes = append(g.fixes(fault, own...), f.Fixes...)
