@@ -74,8 +74,8 @@ func sessionBelowRequestTimeout(v *view) {
 		if !profileOf(s.plan).OnJava() || c.SessionTimeout >= noticed+c.ReconnectMax {
 			continue
 		}
-		instead := "lower " + requestTimeout + ", or raise the session timeout to " + in(need)
-		fix := v.longerSession(s.plan, instead, s.to+sessionTimeout, need)
+		fix := v.longerSession(s.plan, "raise the session timeout to "+in(need), s.to+sessionTimeout, need)
+		fix.instead += "; or lower " + requestTimeout
 		if fix.set != "" && v.expiresAnyway(s, need) {
 			fix = cure{instead: "lower " + requestTimeout + ". A session timeout of " + in(need) + " would also do, but can prolong " +
 				"the faults of this scenario; compare with simulate run"}

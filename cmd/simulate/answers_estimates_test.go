@@ -93,7 +93,7 @@ func (c *answerCase) voidsEstimate(screen string, f *scenario.Fleet) bool {
 		says("default timeouts") && strings.Contains(c.Text(), "max.poll.interval.ms") ||
 		says("kept consuming") && (planted("slow-callback") || planted("rollout") || planted("new-instance")) || // partitions wait for the second round
 		says("all members stopped") && (keepsConsuming || planted("coordinator")) ||
-		says("no hang before") && planted("stall")
+		says("no earlier hang") && planted("stall")
 }
 
 func TestDowntimeWithoutPartitionCountsIsInConsumerMinutes(t *testing.T) {

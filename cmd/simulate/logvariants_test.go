@@ -483,7 +483,7 @@ autoscaler = { min = 2, max = 16, lag = 200, stabilization = "30s" }`,
 		{"two consumers restart once each", restarts("app-3"), afterStartup, "analyze", `^NO PROBLEM`},
 		{
 			"an expiry that may end a hang", hangInScaleUp + "client = \"librdkafka\"\nconfig.group.protocol = \"consumer\"",
-			strings.Clone, "analyze", `downtime assumes [^.]* no hang before the expiry`,
+			strings.Clone, "analyze", `This assumes [^.]* no earlier hang`,
 		},
 		{
 			"no close() while the logs allow another fault",

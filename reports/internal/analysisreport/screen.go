@@ -237,7 +237,7 @@ func impact(in *finding.Incident) []string {
 	downtime, note := "Downtime unknown", ""
 	if in.Downtime > 0 {
 		amount := textfmt.PartitionMinutes(in.Downtime) + " " + downtimeOf(in) + "-minutes"
-		downtime, note = amount+" of downtime", "The downtime is an estimate"
+		downtime, note = amount+" of downtime", "This is an estimate"
 		var assumed []string
 		if in.Session > 0 {
 			assumed = append(assumed, "a "+metrics.Duration(in.Session)+" session timeout")
@@ -246,22 +246,21 @@ func impact(in *finding.Incident) []string {
 			assumed = append(assumed, "default timeouts")
 		}
 		if in.KeptPolling {
-			assumed = append(assumed, "no hang before the expiry")
+			assumed = append(assumed, "no earlier hang")
 		}
 		if in.AllStopped {
 			assumed = append(assumed, "that all members stopped")
 		} else if in.OthersConsumed {
-			assumed = append(assumed, "that the other members kept consuming")
+			assumed = append(assumed, "that the others kept consuming")
 		}
 		if assumed != nil {
-			note = "The downtime assumes " + textfmt.Listed(assumed)
+			note = "This assumes " + textfmt.Listed(assumed)
 		}
 		if note += "."; in.SessionFromWait {
 			note += " If your timeout is shorter, the old members were busy or hung until they were killed."
 		}
 		if in.MaybeBusy {
 			downtime = amount + " down or busy"
-			note = strings.Replace(note, "downtime", "figure", 1)
 			if len(in.Findings[0].Candidates) == 0 { // otherwise their fixes need the room
 				note += " It includes the time between polls, although a long batch is not downtime."
 			}
