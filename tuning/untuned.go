@@ -33,13 +33,13 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 	downtime, evictions := s.perDay(ctx, changed.Scenario, s.dailyRuns())
 	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, s.dailyRuns())
 	gains := min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
-	// The chosen settings leave a hang as it is. Run has already weighed dynamic membership against a longer session.
 	onlyForSafety := a.Daily.Current-a.Daily.Chosen < safety.ForRestart
+	// The chosen settings leave a hang as it is. Run has already weighed dynamic membership against a longer session.
 	unrivalled := onlyForSafety || o.ID == answer.LowerPoll || o.ID == answer.Dynamic
 	decisive := 2*downtime <= a.Daily.Chosen || unrivalled
 	onlySoftens := a.Applies(answer.Static) || a.Applies(answer.Cooperative)
 	asGood := downtime < a.Daily.Current && impact.Material(a.Daily.Chosen.Seconds(), downtime.Seconds(), 0) <= 0
-	// Streams tasks that move lose their state without a volume, so run and lint put the volume first.
+	// With a long restore, leaving on close can add downtime until the state is on a volume.
 	precedes := o.ID == answer.PersistState && a.Applies(answer.LeaveOnClose) && downtime < a.Daily.Current
 	if preferable := gains && decisive || onlySoftens && asGood || precedes; s.faults.Err != nil || !preferable {
 		return nil

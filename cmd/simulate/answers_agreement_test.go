@@ -298,6 +298,20 @@ func TestPollTimeoutsOfMostMembersOutrankTheWaitForOne(t *testing.T) {
 	}
 }
 
+func TestPollTimeoutsOfAFewMembersKeepTheCooperativeFix(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stalls := eventAt("2m", "stall", `who = "app-1"`, `for = "20m"`) + eventAt("3m", "stall", `who = "app-2"`, `for = "20m"`)
+	saveLog(t, twelveMinutes, fleetOf("java", 5, "0s", false), stalls)
+	wantAll(t, screenOf(t, "analyze", "server.log"), "STUCK REBALANCE", "CooperativeStickyAssignor")
+}
+
+func TestRunNamesTheBrokerFailureBeforeASlowLoad(t *testing.T) {
+	t.Chdir(t.TempDir())
+	crash := eventAt("3m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "4m"`)
+	saveApp(t, twelveMinutes+"\nbrokers.load = \"50s\"", fleetOf("sarama", 3, "0s", false), crash)
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "lost its coordinator (broker-restart at 3m00s). The new coordinator was loading")
+}
+
 func TestReproduceAccountsForEachCandidateInItsHeadline(t *testing.T) {
 	t.Chdir(t.TempDir())
 	save(t, "app.toml", drawn.Plant(165000120).Text())
@@ -310,7 +324,8 @@ func TestCommandsAgreeOnWhetherTheVolumeComesFirst(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for restore, check := range map[string]func(*testing.T, string, ...string){"20s": wantNone, "70s": wantAll} {
-		fleet := fleetOf("streams", 4, "15s", false) + fmt.Sprintf("\npod = {}\nconfig = { restore-time = %q, session.timeout.ms = 120000 }", restore)
+		fleet := fleetOf("streams", 4, "15s", false) +
+			fmt.Sprintf("\npod = {}\nconfig = { restore-time = %q, session.timeout.ms = 120000 }", restore)
 		saveLog(t, lightLoad(20), fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
 		check(t, screenOf(t, "run", "app.toml"), "Fix Keep the state directory", "--set-b event.1.kind=statefulset")
 		check(t, screenOf(t, "tune", "app.toml"), `try "a StatefulSet with volumes" first`)

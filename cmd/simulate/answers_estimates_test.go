@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -88,12 +89,26 @@ func (c *answerCase) voidsEstimate(screen string, f *scenario.Fleet) bool {
 	slowsStartup := planted("slow-assignor") || planted("offsets-writes") // a run does not count its startup
 	// A stall beside another incident can leave no line in the log, or none on the screen.
 	hidesStall := planted("stall") && (len(c.Faults) > 1 || says("Other incidents"))
-	return slowsStartup || hidesStall ||
-		says("session timeout") && says("assumes a ") && !says(fmt.Sprintf("assumes a %s session", metrics.Duration(config.SessionTimeout))) ||
+	movesPartitions := planted("slow-callback") || planted("rollout") || planted("new-instance")
+	otherSession := says("assumes a ") && !says("assumes a "+metrics.Duration(config.SessionTimeout)+" session")
+	return slowsStartup || hidesStall || otherSession ||
 		says("default timeouts") && strings.Contains(c.Text(), "max.poll.interval.ms") ||
-		says("kept consuming") && (planted("slow-callback") || planted("rollout") || planted("new-instance")) || // partitions wait for the second round
+		says("kept consuming") && movesPartitions ||
 		says("all members stopped") && (keepsConsuming || planted("coordinator")) ||
 		says("no earlier hang") && planted("stall")
+}
+
+func TestStaleMembersOfADeploymentAddNoDowntime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for size := 4; size <= 8; size++ {
+		head := fmt.Sprintf("duration = \"20m\"\ntopic = [{ name = \"t\", partitions = %d }]", size)
+		fleet := fleetOf("librdkafka", size, "8s", true) + "\nconfig.session.timeout.ms = 180000\npod = {}"
+		saveLog(t, head, fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
+		want := figureAfter(t, "Impact", "run", "app.toml", "--no-verify")
+		if got := figureAfter(t, "Impact", "analyze", "server.log"); math.Abs(got-want) > want/10 {
+			t.Errorf("%d members: analyze estimates %v consumer-minutes, and the run has %v", size, got, want)
+		}
+	}
 }
 
 func TestDowntimeWithoutPartitionCountsIsInConsumerMinutes(t *testing.T) {

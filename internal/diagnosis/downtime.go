@@ -42,7 +42,7 @@ func (d *diagnoser) estimateDowntime(in *finding.Incident, faults []incident.Fau
 		return
 	}
 	verdict, own := in.Findings[0].Verdict, ownHarm(sized)
-	blockedOthers := ofFaults > max(own, 0)
+	blockedOthers := ofFaults > max(own, 0) && cost.stopped-cost.waited > in.Harm/10
 	// ownHarm knows only the default poll interval.
 	othersConsume := (isCooperative(d.Group) || d.client.library == logs.Connect) && len(faults) > 0 && !d.logsPollInterval()
 	if othersConsume && (blockedOthers || verdict == finding.Stuck) {

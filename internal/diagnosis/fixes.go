@@ -161,11 +161,16 @@ func (d *diagnoser) unlessStreams(fixes []answer.Fix) []answer.Fix {
 
 // mostMembersTimeOut reports whether poll timeouts removed most of a group, so that few members are left to keep consuming.
 func (d *diagnoser) mostMembersTimeOut() bool {
-	clients := map[string]bool{}
+	clients, size := map[string]bool{}, d.Members
 	for _, f := range d.faultsThat(timedOut) {
-		clients[f.Client] = true
+		if clients[f.Client] = true; len(clients) == 1 {
+			size = max(size, d.sizeBefore(f.At))
+		}
 	}
-	return len(clients) > 1 && 2*len(clients) > d.Members
+	if size <= 0 { // the log does not show the group's size
+		return len(clients) > 1 && d.pollTimeouts.count >= loopCount
+	}
+	return len(clients) > 1 && 2*len(clients) > size
 }
 
 // onlyIfBusy adds its condition to the advice to take fewer records. Logs do not show whether a consumer was busy.
