@@ -99,9 +99,11 @@ func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	}
 	stateAssumed := s.draft.fleets[0].streams() && s.draft.fleets[0].setting("restore-time").origin != given
 	notes.add(r.ID == answer.Dynamic && stateAssumed, "Only for tasks without state; otherwise test with --set restore-time.")
-	notes.add(r.ID == answer.LeaveOnClose && s.draft.fleets[0].streams(), answer.NeedsVolume+": without one, this change can add downtime.")
+	movesTasks := r.ID == answer.LeaveOnClose && s.draft.fleets[0].streams()
+	// A short report has room for one note, and needs both conditions.
+	notes.add(movesTasks, answer.NeedsVolume+", or this change can add downtime. It cannot help after an OOM kill.")
 	mayBeKilled := r.ID == answer.Dynamic && s.draft.choices.kind == incident.FaultRestart && !s.Scenario.UsesConsumerProtocol()
-	notes.add(r.ID == answer.LeaveOnClose || mayBeKilled, "This cannot help after an OOM kill, so check the exit code first.")
+	notes.add(r.ID == answer.LeaveOnClose && !movesTasks || mayBeKilled, "This cannot help after an OOM kill, so check the exit code first.")
 	mayBeStreams := s.draft.fleets[0].client.origin == assumed && !s.Scenario.UsesConsumerProtocol()
 	notes.add(r.ID == answer.Dynamic && mayBeStreams, "Kafka Streams must also leave the group on close, if the application uses it.")
 	longSession := remedy.KeptSession(&s.Scenario.Fleets[0], &r.Scenario.Fleets[0])

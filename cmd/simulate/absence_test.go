@@ -153,7 +153,7 @@ func TestAnswersAboutALongRun(t *testing.T) {
 		{
 			"a frozen leader's tasks are restored elsewhere", fleetOf("streams", 3, "0s", true) + "\nconfig.restore-time = \"40s\"",
 			eventAt("19m", "freeze-in-assign", `who = "leader(app)"`, `for = "3m"`) + eventAt("20m", "scale", `who = "app"`, "to = 4"), "run",
-			`^STUCK REBALANCE.*Impact [\d.]+ consumer-minutes of downtime; `,
+			`^STUCK REBALANCE.*Impact [\d.]+ partition-minutes of downtime; `,
 		},
 		{
 			"the timeout that removes a stopped member does not matter",

@@ -304,7 +304,7 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 		{
 			"a refused restart and its expiry are one incident", event(`do = "kill", who = "app-2"`) +
 				"static = true\npod.kind = \"statefulset\"\nconfig.group.protocol = \"consumer\"",
-			strings.Clone, "analyze", `^FENCED.*partition-minutes.*Fix 1 Find why the process died.*Also The group lost 1 member`,
+			strings.Clone, "analyze", `^FENCED.*consumer-minutes.*Fix 1 Find why the process died.*Also The group lost 1 member`,
 		},
 		{
 			"a scale-up of a consumer group", event(`do = "scale", who = "app", to = 7`) + `config.group.protocol = "consumer"`,
