@@ -120,3 +120,10 @@ func TestBriefPausesOfAGroupThatKeepsUpAreNoAlarm(t *testing.T) {
 		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), want, "pauses")
 	}
 }
+
+func TestAnOverloadBesideALoopSaysThatLagKeepsGrowing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fleet := "client = \"spring\"\ncount = 3\nper-record = \"750ms\"\nconfig.max.poll.interval.ms = 60000"
+	saveApp(t, lightLoad(20), fleet, "")
+	wantAll(t, screenOf(t, "run", "app.toml"), "REBALANCE LOOP", "overload (lag grows until you add capacity)")
+}

@@ -278,6 +278,8 @@ func otherFaults(findings []answer.Finding) string {
 		switch lead, evictions := findings[0].Blame, f.Blame.HealthyEvictions; {
 		case f.Title == answer.SkippedTitle, f.Title == commitsTitle: // no other figure shows that harm
 			name += " (" + f.Brief + ")"
+		case f.Blame.Fault == answer.Overload: // the table of options does not show lag
+			name += " (lag grows until you add capacity)"
 		case lead == nil:
 		case lead.Downtime+lead.Futile > 0 && 2*f.Blame.Downtime > lead.Downtime:
 			name = fault + " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
