@@ -1,14 +1,13 @@
 package main
 
 import (
-	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"testing"
 
 	"simulate/internal/drawn"
 	"simulate/internal/testenv"
+	"simulate/sim/assignors"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -85,7 +84,7 @@ func (c *answerCase) voidsEstimate(screen string, f *scenario.Fleet) bool {
 		return slices.ContainsFunc(c.Faults, func(f drawn.Fault) bool { return strings.HasPrefix(f.Name, prefix) })
 	}
 	config := &f.Plan.Config
-	keepsConsuming := strings.HasPrefix(c.Client, "streams") || len(config.Assignors) > 0 && config.Assignors[0] == "cooperative-sticky"
+	keepsConsuming := strings.HasPrefix(c.Client, "streams") || assignors.Cooperative(config.Assignors)
 	slowsStartup := planted("slow-assignor") || planted("offsets-writes") // a run does not count its startup
 	// A stall beside another incident can leave no line in the log, or none on the screen.
 	hidesStall := planted("stall") && (len(c.Faults) > 1 || says("Other incidents"))
@@ -96,19 +95,6 @@ func (c *answerCase) voidsEstimate(screen string, f *scenario.Fleet) bool {
 		says("kept consuming") && movesPartitions ||
 		says("all members stopped") && (keepsConsuming || planted("coordinator")) ||
 		says("no earlier hang") && planted("stall")
-}
-
-func TestStaleMembersOfADeploymentAddNoDowntime(t *testing.T) {
-	t.Chdir(t.TempDir())
-	for size := 4; size <= 8; size++ {
-		head := fmt.Sprintf("duration = \"20m\"\ntopic = [{ name = \"t\", partitions = %d }]", size)
-		fleet := fleetOf("librdkafka", size, "8s", true) + "\nconfig.session.timeout.ms = 180000\npod = {}"
-		saveLog(t, head, fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
-		want := figureAfter(t, "Impact", "run", "app.toml", "--no-verify")
-		if got := figureAfter(t, "Impact", "analyze", "server.log"); math.Abs(got-want) > want/10 {
-			t.Errorf("%d members: analyze estimates %v consumer-minutes, and the run has %v", size, got, want)
-		}
-	}
 }
 
 func TestDowntimeWithoutPartitionCountsIsInConsumerMinutes(t *testing.T) {

@@ -56,19 +56,25 @@ func figureAfter(t *testing.T, label string, args ...string) (figure float64) {
 
 func TestOldInstanceIDsAddNoDowntime(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for size := 3; size <= testenv.Scale(5, 12); size++ {
+	compare := func(size int, fleet string, laterEvents ...string) {
 		head := fmt.Sprintf("duration = \"20m\"\ntopic = [{ name = \"t\", partitions = %d }]", size)
-		fleet := fleetOf("java", size, "10s", true) + "\nconfig.session.timeout.ms = 120000\npod = {}"
 		rollout := eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`)
 		saveApp(t, head, fleet, rollout)
 		want := figureAfter(t, "Impact", "run", "app.toml", "--no-verify")
 
-		for _, later := range []string{"", eventAt("11m", "scale", `who = "app"`, "to = 2")} {
+		for _, later := range laterEvents {
 			saveLog(t, head, fleet, rollout+later)
 			if got := figureAfter(t, "Impact", "analyze", "server.log"); math.Abs(got-want) > want/10 {
-				t.Errorf("%d members, then %q: analyze estimates %v consumer-minutes, and the run has %v", size, later, got, want)
+				t.Errorf("%q, then %q: analyze estimates %v consumer-minutes, and the run has %v", fleet, later, got, want)
 			}
 		}
+	}
+	for size := 3; size <= testenv.Scale(5, 12); size++ {
+		fleet := fleetOf("java", size, "10s", true) + "\nconfig.session.timeout.ms = 120000\npod = {}"
+		compare(size, fleet, "", eventAt("11m", "scale", `who = "app"`, "to = 2"))
+	}
+	for size := 4; size <= 8; size++ { // the last evictions end a rebalance that counted those members
+		compare(size, fleetOf("librdkafka", size, "8s", true)+"\nconfig.session.timeout.ms = 180000\npod = {}", "")
 	}
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -43,13 +42,11 @@ func TestAFilteredLogClearsChangesThatItShowsInFull(t *testing.T) {
 }
 
 // keepPhases cuts server.log down to the starts and ends of its join phases, and returns them.
-func keepPhases(t *testing.T) string {
+func keepPhases(t *testing.T) (kept string) {
 	t.Helper()
-	log, err := os.ReadFile("server.log")
-	if err != nil {
-		t.Fatal(err)
-	}
-	kept := keepLines(string(log), onlyPhases)
-	save(t, "server.log", kept)
+	editLog(t, func(log string) string {
+		kept = keepLines(log, onlyPhases)
+		return kept
+	})
 	return kept
 }

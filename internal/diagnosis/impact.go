@@ -236,7 +236,7 @@ func (d *diagnoser) mayBeHung(f *incident.Fault) bool {
 		!slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.PollTimeouts > 1 })
 }
 
-// mayTimeOutAgain reports whether a member left without a reason, and its ID had returned from a poll timeout before.
+// mayTimeOutAgain reports whether a member left without a reason, and its ID returns from a poll timeout in this log.
 func (d *diagnoser) mayTimeOutAgain(f *incident.Fault) bool {
 	return f.Symptom == incident.SymptomLeft && f.Member != "" && slices.Contains(f.Kinds, incident.FaultSlow) &&
 		slices.ContainsFunc(d.Faults, func(o incident.Fault) bool { return o.Successor == f.Member && o.Member == f.Member })

@@ -314,7 +314,8 @@ func stillBusy(o *harm.Occurrence) string {
 
 // recurrence names the other members with the same fault, or counts the crashes or stalls of one.
 func recurrence(fault *harm.Fault) string {
-	members := fault.Blame().Members
+	blame := fault.Blame()
+	members := blame.Members
 	verb := map[answer.Fault]string{answer.Crash: " crashed ", answer.Stall: " stalled "}[fault.Kind]
 	if fault.Kind == answer.Pause && fault.Worst().Verb != "" { // random pauses are too many to count
 		verb = " paused "
@@ -333,7 +334,7 @@ func recurrence(fault *harm.Fault) string {
 	for i, who := range members {
 		members[i] = textfmt.Short(who)
 	}
-	if fault.Blame().Shared {
+	if blame.Shared {
 		return textfmt.Listed(members) + " stalled together, so check what they share."
 	}
 	return "In all, this affected " + textfmt.Listed(members) + "."
