@@ -42,6 +42,9 @@ func (g *group) coordinated(e *logs.Event, at logs.Instant) {
 			c.now.line(e.Place)
 		}
 	case logs.GroupLoaded, logs.MemberLoaded:
+		if reloads := !g.loading && g.hasMembers() && (c.state == Stable || c.rebalancing()); reloads { // a killed broker logs no unload
+			g.causes.moved(e)
+		}
 		g.loaded(e, at)
 	case logs.GroupUnloaded:
 		g.away = true

@@ -351,6 +351,7 @@ func (f *Fold) episodesOf(g *group) []Episode {
 	last.starts = []logs.Instant{last.from}
 	again := NewFold(f.options)
 	again.replaying, again.uncovered, again.sources, again.unwritten = true, f.uncovered, f.sources, f.unwritten
+	again.slowLoads = f.slowLoads
 	for _, w := range f.writers.list {
 		again.writers.list = append(again.writers.list, writer{broker: w.broker})
 	}

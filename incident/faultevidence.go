@@ -294,6 +294,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)
 	g.noteFailedWritesOfBroker(all, f)
+	g.noteSlowLoads(all, f.slowLoads.list())
 	rounds := g.course.rounds.list()
 	c.noteSlowHandlers(all, rounds)
 	if g.course.assignments != assignmentsOmitted {

@@ -118,6 +118,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "slow assign callback or first batch"
 	case k == FaultSlow && d == faultdetail.BackOff:
 		return "slow processing or back-off"
+	case d == faultdetail.SlowLoad:
+		return "slow load of __consumer_offsets"
 	case d == faultdetail.RareHeartbeats:
 		return "missing heartbeats"
 	case k == FaultSlow && d == faultdetail.Batches:

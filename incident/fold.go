@@ -24,6 +24,7 @@ type Fold struct {
 	shards    map[shard][]*group
 	moves     kept[Move]
 	unwritten kept[Move] // the failed writes among them, which the replay of an episode needs too
+	slowLoads kept[Move] // the slow loads among them, likewise
 	others    otherNames
 
 	clientGroups map[string]*group // of a client, by its name, as its records with a group said
@@ -236,12 +237,16 @@ func (f *Fold) group(name string) *group {
 func (f *Fold) broker(s *source, e *logs.Event) {
 	w := f.writers.who(s, e)
 	id := f.writers.list[w].broker
-	f.moves.add(Move{At: e.At, Broker: id, Partition: e.Partition, Kind: e.Kind, For: e.For, Line: e.Place}, &f.room)
+	move := Move{At: e.At, Broker: id, Partition: e.Partition, Kind: e.Kind, For: e.For, Line: e.Place}
+	f.moves.add(move, &f.room)
 	switch e.Kind {
 	case logs.Resigned, logs.UnloadingPartition, logs.UnloadedPartition:
 		f.ended(f.shards[shard{w, e.Partition}], w, e)
 	case logs.Elected, logs.LoadingPartition, logs.LoadedPartition:
 		f.writers.claim(w, e)
+		if e.Kind == logs.LoadedPartition && e.For >= slowLoad {
+			f.slowLoads.add(move, &f.errorRoom)
+		}
 	case logs.BrokerStarting, logs.BrokerStopping, logs.BrokerStopped:
 		f.ended(f.writers.list[w].groups, w, e)
 	case logs.AppendFailed:

@@ -1,10 +1,12 @@
 package reproduce
 
 import (
+	"cmp"
 	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
 	"simulate/sim/scenario"
 )
 
@@ -21,6 +23,19 @@ func (d *draft) placeBrokers() {
 			d.placeMove(i)
 		}
 	}
+}
+
+// loadTime returns how long the group's offsets partition takes to load, if that was slow in every move, and otherwise 0.
+// A scenario has one such time, so it takes the shortest.
+func (s *story) loadTime() (shortest time.Duration) {
+	for _, f := range s.faults {
+		if f.Detail == faultdetail.SlowLoad {
+			shortest = min(cmp.Or(shortest, f.For), f.For)
+		} else if f.Symptom == incident.SymptomCoordinator {
+			return 0
+		}
+	}
+	return shortest
 }
 
 // quiet reports whether the group did nothing between two events.
@@ -47,20 +62,23 @@ func (d *draft) placeMove(loaded int) {
 // killed lets a broker end without a word.
 var killed = pair{"graceful", "false"}
 
+const assumedTakeover = "assumed: the coordinator's broker crashes, and another takes over; the log does not show when it stopped"
+
 // placeTakeover lets another broker become the coordinator.
 func (d *draft) placeTakeover(a act, loaded int, calm time.Duration) {
 	s := d.story
 	a.aims, a.ends = loaded, -1
-	unloaded := s.nearest(loaded, logs.GroupUnloaded)
+	loading := s.at(loaded) - s.loadTime()
+	unloaded := s.nearest(loading, logs.GroupUnloaded)
 	switch stopped := s.stopped(unloaded); {
 	case stopped >= 0:
-		a.at, a.note = s.at(loaded)-untilHandedOver, "the coordinator's broker shuts down gracefully and another takes over"
+		a.at, a.note = loading-untilHandedOver, "the coordinator's broker shuts down gracefully and another takes over"
 		a.lasts = s.away(stopped)
 	case unloaded >= 0:
-		a.at, a.note = min(s.at(unloaded), s.at(loaded))-untilHandedOver, "another broker becomes the coordinator"
+		a.at, a.note = min(s.at(unloaded), loading)-untilHandedOver, "another broker becomes the coordinator"
 		a.do, a.keys = scenario.MoveCoordinator, []pair{{"group", quoted(d.group())}}
 	default:
-		a.at, a.note = max(s.at(loaded)-untilElected, calm), "another broker becomes the coordinator, as after a crash"
+		a.at, a.note = max(loading-untilElected, calm), assumedTakeover
 		a.keys, a.lasts = append(a.keys, killed), 20*time.Second
 	}
 	d.add(a)
@@ -70,7 +88,8 @@ func (d *draft) placeTakeover(a act, loaded int, calm time.Duration) {
 func (d *draft) placeReturn(a act, loaded int, calm time.Duration) {
 	s := d.story
 	starting, stopping := s.before(loaded, logs.BrokerStarting), s.before(loaded, logs.BrokerStopping)
-	near := func(i int) bool { return i >= 0 && s.at(loaded)-s.at(i) < time.Minute }
+	loading := s.at(loaded) - s.loadTime()
+	near := func(i int) bool { return i >= 0 && loading-s.at(i) < time.Minute }
 	switch {
 	case near(stopping):
 		a.at, a.note = s.at(stopping)-justTime, "the broker restarts gracefully"
@@ -80,19 +99,19 @@ func (d *draft) placeReturn(a act, loaded int, calm time.Duration) {
 	case s.gaveUp(loaded) >= 0:
 		a.at, a.note = s.at(s.gaveUp(loaded))-untilGivenUp, "the broker restarts gracefully"
 	default:
-		a.at, a.note = max(s.at(loaded)-untilElected, calm), "assumed: the broker crashes and restarts"
+		a.at, a.note = max(loading-untilElected, calm), "assumed: the broker crashes and restarts"
 		a.keys = append(a.keys, killed)
 	}
 	if !near(stopping) && s.gaveUp(loaded) < 0 {
-		a.at = d.outageBegan(a.at, max(calm, s.at(loaded)-longestSession))
+		a.at = d.outageBegan(a.at, max(calm, loading-longestSession))
 		if d.choices.outage == shortOutage {
-			a.at = max(a.at, s.at(loaded)-assumedRestart)
+			a.at = max(a.at, loading-assumedRestart)
 		}
 		if d.choices.outage != crashOutage {
 			a.keys, a.note = a.keys[:1], "assumed: the broker restarts gracefully"
 		}
 	}
-	a.lasts = max(s.at(loaded)-a.at, time.Second)
+	a.lasts = max(loading-a.at, time.Second)
 	d.add(a)
 }
 
@@ -141,11 +160,11 @@ func (s *story) gaveUp(loaded int) int {
 // untilElected is from the end of a broker that is killed to the load by another one, as a cluster with Kafka's defaults has it.
 const untilElected = 9 * time.Second
 
-// nearest returns the event of a kind that is the nearest to another one, and within ten seconds of it; -1 when there is none.
-func (s *story) nearest(i int, kind logs.Kind) int {
+// nearest returns the event of a kind that is the nearest to a time, and within ten seconds of it; -1 when there is none.
+func (s *story) nearest(at time.Duration, kind logs.Kind) int {
 	found, distance := -1, 10*time.Second
 	for j := range s.events {
-		if apart := (s.at(j) - s.at(i)).Abs(); s.events[j].Kind == kind && apart < distance {
+		if apart := (s.at(j) - at).Abs(); s.events[j].Kind == kind && apart < distance {
 			found, distance = j, apart
 		}
 	}

@@ -158,6 +158,7 @@ func (d *draft) doubts() []string {
 	var all noteList
 	note := all.add
 	note(d.has(func(a act) bool { return a.guessed }), "how long the fault lasted")
+	note(d.has(func(a act) bool { return a.note == assumedTakeover }), faultdetail.OutageLength)
 	note(d.has(func(a act) bool { return a.do == scenario.EnforceRebalance }), "what made a member rejoin (the scenario calls enforceRebalance())")
 	if n := d.story.passed(); n > 0 {
 		note(true, "the time and reason of "+metrics.Plural(n, "missing rebalance")+" (spread evenly)")

@@ -120,7 +120,9 @@ func (d *draft) text() []byte {
 		line("\n[broker]")
 		writeSettings(&b, d.broker)
 	}
-	if d.brokers > 1 {
+	if load := d.story.loadTime(); load > 0 {
+		line("\n[brokers]\ncount = %d\nload  = %s  # observed: the broker logged that time", max(1, d.brokers), span(load))
+	} else if d.brokers > 1 {
 		line("\n[brokers]\ncount = %d", d.brokers)
 	}
 	for n := range d.topics {

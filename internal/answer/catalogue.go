@@ -182,9 +182,10 @@ var (
 	RemoveStall    = define("remove-stall", "Find what blocks $loop, and put a timeout on it", "")
 	FastAssignor   = define("fast-assignor", "Speed up the assignor: the whole group waits while the leader runs it", "")
 	GentleBrokers  = define("gentle-brokers", "Shut brokers down gracefully. If one crashed, find out why", "")
-	CompactOffsets = define("compact-offsets-topic", "Keep __consumer_offsets compacted so that it loads quickly", "")
-	RestartApart   = define("restart-brokers-apart", "Restart brokers while the group is stable, not during a deployment", "")
-	KeepReplica    = define("keep-replica-online",
+	CompactOffsets = define("compact-offsets-topic",
+		"Keep __consumer_offsets compacted so that it loads quickly: check that the log cleaner runs", "")
+	RestartApart = define("restart-brokers-apart", "Restart brokers while the group is stable, not during a deployment", "")
+	KeepReplica  = define("keep-replica-online",
 		"Keep a replica of __consumer_offsets online: replicate it, and restart one broker at a time", "")
 	RepairOffsets = define("repair-offsets-topic", "Fix the brokers: check the write latency and the in-sync replicas of __consumer_offsets", "")
 )

@@ -110,7 +110,7 @@ func (c Case) faultFixes() []FixID {
 		add(c.SessionExpired && c.OutOfRetries, RaiseRetries)
 		add(c.SessionExpired && c.FewHeartbeats, MoreHeartbeats)
 		add(c.Graceful && c.BriefMove && c.Restored || c.InRollout, RestartApart)
-		add(!c.NoSuccessor && !c.BriefMove && c.SlowLoad, CompactOffsets)
+		add(!c.BriefMove && c.SlowLoad, CompactOffsets)
 		add(c.NoSuccessor || c.Graceful && !c.BriefMove && !c.SlowLoad, KeepReplica)
 		add(!c.NoSuccessor && !c.Graceful && !c.Guessed, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.

@@ -2,9 +2,11 @@ package conclusion
 
 import (
 	"fmt"
+	"slices"
 
 	"simulate/incident"
 	"simulate/internal/answer"
+	"simulate/internal/faultdetail"
 	"simulate/reproduce"
 )
 
@@ -16,6 +18,9 @@ func departs(r *reproduce.Reproduction, a *answer.Incident) string {
 	fault := r.Hypotheses[0].Fault
 	if a.OnlyBlocker && (fault == incident.FaultRestart || fault == incident.FaultCrash) {
 		return "Assumed crashes stand in for the evictions, so simulate run may blame those."
+	}
+	if fault == incident.FaultCoordinator && slices.Contains(r.Doubts, faultdetail.OutageLength) {
+		return "The time of the broker's crash is assumed, so the outage may have been longer."
 	}
 	countsEpochs := r.Protocol == reproduce.Consumer || r.Protocol == reproduce.Mixed // the table counts rebalances
 	if len(r.Current) == 0 || len(r.Fixes) == 0 || countsEpochs {

@@ -51,6 +51,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	if fault == incident.FaultDeployment && !known && outlastsSessions(r) {
 		id, known = answer.RestartSooner, true
 	}
+	if fault == incident.FaultCoordinator && hasDetail(r, faultdetail.SlowLoad) {
+		id = answer.CompactOffsets
+	}
 	if fault == incident.FaultDuplicate && len(r.Hypotheses) > 1 { // otherwise the tested fix says it
 		id, known = answer.UniqueInstance, true
 	}

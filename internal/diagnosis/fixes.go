@@ -121,6 +121,9 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		}
 	case incident.FaultCoordinator:
 		x.Fault, x.Blocking, x.SessionExpired = answer.Coordinator, false, false
+		if d.slowestLoad() != nil {
+			first = append(first, answer.CompactOffsets)
+		}
 		// No timeout saves a member that lost its ID, unless its own session timer made it give that up.
 		if f.Detail == faultdetail.ShortSession {
 			first = append(first, answer.RaiseSession)

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
@@ -25,7 +27,13 @@ func (d *diagnoser) coordinatorLost() findings {
 		return c.CoordinatorLost >= loopCount && d.evictions.last != logs.NoTime && c.CoordinatorLostAt > d.evictions.last.Add(betweenChanges)
 	})
 	e := d.fromCause(c, false)
-	switch {
+	switch slow := d.slowestLoad(); {
+	case slow != nil:
+		e = d.fromFault(slow, false)
+		if e.Fixes = d.client.fixes(answer.CompactOffsets); d.lacksUnload(slow) {
+			e.Cause, e.Fixes = e.Cause+" "+mayHaveCrashed, d.client.fixes(answer.CompactOffsets, answer.GentleBrokers)
+		}
+		return foundAt(slow.At, finding.CoordinatorLost, "had no coordinator for at least "+rounded.Duration(slow.For), e)
 	case onlyLostConnections && d.eviction() != nil && !keptLosing, f == nil && !brokersMoved && d.worst(inLongBatches) != nil:
 		return nil
 	case onlyLostConnections:
@@ -123,6 +131,15 @@ func (d *diagnoser) loads() []incident.Fault {
 	return d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
 }
 
+// slowestLoad returns the load of the group that took longest, or nil if none was slow.
+func (d *diagnoser) slowestLoad() *incident.Fault {
+	slow := d.faultsThat(func(f *incident.Fault) bool { return f.Detail == faultdetail.SlowLoad })
+	if len(slow) == 0 {
+		return nil
+	}
+	return new(slices.MaxFunc(slow, func(a, b incident.Fault) int { return cmp.Compare(a.For, b.For) }))
+}
+
 // isUnrelatedMove reports whether a finding is about loads in a broker's log that none of the group's other faults followed.
 func (d *diagnoser) isUnrelatedMove(f *finding.Finding) bool {
 	loads := d.loads()
@@ -131,7 +148,7 @@ func (d *diagnoser) isUnrelatedMove(f *finding.Finding) bool {
 
 // disruptiveLoad reports whether a fault is a load of the group that disturbed it.
 func (d *diagnoser) disruptiveLoad(f incident.Fault) bool {
-	return f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
+	return f.Detail == faultdetail.SlowLoad || f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
 }
 
 // briefMoves describes the moves of the coordinator if the logs show the length of each, all were shorter than a heartbeat

@@ -102,6 +102,9 @@ const FullStop = Restarting - 1
 // Unsynced marks the expiries of members that repeatedly sent nothing after a join phase.
 const Unsynced = FullStop - 1
 
+// SlowLoad marks a coordinator move in which the offsets partition took long to load. Fault.For is that time.
+const SlowLoad = Unsynced - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota
@@ -123,3 +126,6 @@ const (
 
 // OmittedLines is the entry of reproduce.Reproduction.Doubts for a broker log that is filtered.
 const OmittedLines = "some joins and removals of members, because the log is filtered"
+
+// OutageLength is that entry for a coordinator that stopped without logging it.
+const OutageLength = "how long the group had no coordinator"

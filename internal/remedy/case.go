@@ -215,7 +215,8 @@ func (x Subject) Case() answer.Case {
 		c.InRollout = x.movesInRollout()
 		c.BriefMove = fault.Longest() < quick
 		c.Restored = slices.ContainsFunc(removals, func(r harm.Removal) bool { return r.Of.Restored })
-		c.SlowLoad = x.Scenario != nil && 2*x.Scenario.Load.Quantile(Usual) >= fault.Longest()
+		neverBack := c.NoSuccessor && fault.Longest() == 0
+		c.SlowLoad = x.Scenario != nil && !neverBack && 2*x.Scenario.Load.Quantile(Usual) >= fault.Longest()
 	}
 	if f := x.Fleet(); f != nil {
 		c.NoInitialDelay = x.Scenario.Broker.InitialRebalanceDelay == 0 && !f.Plan.Config.ConsumerProtocol

@@ -1,0 +1,71 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"simulate/internal/rounded"
+	"simulate/internal/testenv"
+)
+
+var groupLoaded = regexp.MustCompile(`(?m)^(\[[^]]+\] INFO \[GroupCoordinator id=\d+) topic=\S+ partition=(\d+)\] Loaded \w+ group .*\n`)
+
+// withLoadTime adds Kafka's line about the length of a load. The partition "$2" is that of the group.
+func withLoadTime(partition string, load time.Duration) func(string) string {
+	line := fmt.Sprintf("$1] Finished loading of metadata from __consumer_offsets-%s with epoch 1 in %dms where 0ms was spent in the "+
+		"scheduler. (org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime)\n", partition, load.Milliseconds())
+	return func(log string) string { return groupLoaded.ReplaceAllString(log, "${0}"+line) }
+}
+
+func saveFailover(t *testing.T, fleet string, brokers int, graceful bool, load time.Duration) {
+	t.Helper()
+	head := fmt.Sprintf("duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 12 }]\nbrokers = { count = %d, load = %q }", brokers, load)
+	saveLog(t, head, fleet, eventAt("3m", "broker-restart", `broker = "coordinator(app)"`, fmt.Sprint("graceful = ", graceful), `down = "10s"`))
+}
+
+func TestCommandsAgreeOnASlowLoad(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range uint64(testenv.Scale(3, 36)) {
+		r := rand.New(rand.NewPCG(seed, 3))
+		client := []string{"java", "librdkafka", "sarama", "franz-go", "kafkajs", "spring"}[seed%6]
+		fleet := fleetOf(client, 3+r.IntN(3), "0s", false)
+		if seed%6 < 2 && r.IntN(2) == 0 {
+			fleet += "\nconfig.group.protocol = \"consumer\""
+		}
+		load, brokers, graceful := time.Duration(15+r.IntN(44))*time.Second, 1+2*min(1, r.IntN(4)), r.IntN(2) == 0
+		if r.IntN(2) == 0 {
+			load += time.Duration(1+r.IntN(3)) * time.Minute
+		}
+		t.Run(fmt.Sprint(seed, client, brokers, graceful, load), func(t *testing.T) {
+			saveFailover(t, fleet, brokers, graceful, load)
+			editLog(t, withLoadTime("$2", load))
+			took, fix := "took "+rounded.Duration(load)+" to load", "__consumer_offsets compacted"
+			wantAll(t, flatOutput("analyze", "server.log"), took, fix)
+			wantAll(t, reproduceOutput(t, "server.log"), "slow load of __consumer_offsets", fix)
+			wantAll(t, flatOutput("run", "app.toml", "--no-verify"), fix)
+			_, states, _ := strings.Cut(flatOutput("run", "incident.toml", "--no-verify"), " States ")
+			_, outage, _ := strings.Cut(states, "no coordinator ")
+			outage, _, _ = strings.Cut(outage, ",")
+			if d, err := time.ParseDuration(outage); err != nil || d < load {
+				t.Errorf("the reproduced group has no coordinator for %q, want at least %v", outage, load)
+			}
+		})
+	}
+}
+
+func TestOtherLoadsAreNoFault(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for partition, load := range map[string]time.Duration{"$2": 3 * time.Second, "49": time.Minute} {
+		saveFailover(t, fleetOf("java", 3, "0s", false), 3, false, 3*time.Second)
+		without := flatOutput("analyze", "server.log")
+		editLog(t, withLoadTime(partition, load))
+		if with := flatOutput("analyze", "server.log"); with != without {
+			t.Errorf("a load of partition %s in %v changes the answer:\n%s\n%s", partition, load, without, with)
+		}
+	}
+	wantAll(t, reproduceOutput(t, "server.log"), "The time of the broker's crash is assumed")
+}
