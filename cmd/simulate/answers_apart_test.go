@@ -31,7 +31,7 @@ func TestASlowCallbackIsToldApartFromItsTriggerAndFromACrash(t *testing.T) {
 		saveLog(t, underLoad(45), slowRevokers(11+draw.IntN(4)), eventAt("32m", "kill", `who = "any(app)"`))
 
 		wantAll(t, screenOf(t, "run", "app.toml", "--verbose"),
-			"partition-minutes to one cause", "the autoscaler triggered most of them", ") autoscaler.stabilization=")
+			"partition-minutes to the slow callback", "the autoscaler triggered most of them", ") autoscaler.stabilization=")
 		wantAll(t, screenOf(t, "analyze", "server.log", "--verbose"), "other members did send LeaveGroup")
 	}
 }

@@ -177,7 +177,7 @@ func (c *answerCase) numbersAgree() {
 	}{
 		{`Downtime (<?[\d,.]+) partition-minutes`, true, []float64{downtime}},
 		{`lost (<?[\d,.]+) partition-minutes (?:in|while) `, false, []float64{downtime}},
-		{`lost (<?[\d,.]+) partition-minutes to one cause`, false, downtimes},
+		{`lost (<?[\d,.]+) partition-minutes to the `, false, downtimes},
 		{`Impact (<?[\d,.]+) partition-minutes`, false, []float64{downtime}},
 		{`(<?[\d,.]+) partition-minutes of downtime`, false, downtimes},
 		{`(\d+) rebalances?, \d+ completed`, !c.Consumer, []float64{g.Rebalances}},

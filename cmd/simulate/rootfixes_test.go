@@ -256,7 +256,8 @@ func TestReproduceSuspectsAGivenBackOff(t *testing.T) {
 		for s := range strings.FieldsSeq(settings) {
 			args = append(args, "--set", s)
 		}
-		if screen := screenOf(t, args...); strings.Contains(screen, "Keep each back-off") != suspected || strings.Contains(screen, "Try A") == suspected {
+		screen := screenOf(t, args...)
+		if strings.Contains(screen, "Keep each back-off") != suspected || strings.Contains(screen, "Option A Shorter batches") == suspected {
 			t.Errorf("%s: %s", settings, screen)
 		}
 	}

@@ -67,5 +67,5 @@ func TestOtherLoadsAreNoFault(t *testing.T) {
 			t.Errorf("a load of partition %s in %v changes the answer:\n%s\n%s", partition, load, without, with)
 		}
 	}
-	wantAll(t, reproduceOutput(t, "server.log"), "The time of the broker's crash is assumed")
+	wantAll(t, reproduceOutput(t, "server.log"), "The real outage may have been longer")
 }

@@ -20,7 +20,7 @@ func departs(r *reproduce.Reproduction, a *answer.Incident) string {
 		return "Assumed crashes stand in for the evictions, so simulate run may blame those."
 	}
 	if fault == incident.FaultCoordinator && slices.Contains(r.Doubts, faultdetail.OutageLength) {
-		return "The time of the broker's crash is assumed, so the outage may have been longer."
+		return "The real outage may have been longer: the log does not show its start."
 	}
 	countsEpochs := r.Protocol == reproduce.Consumer || r.Protocol == reproduce.Mixed // the table counts rebalances
 	if len(r.Current) == 0 || len(r.Fixes) == 0 || countsEpochs {

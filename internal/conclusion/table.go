@@ -77,6 +77,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.LowerSession) && f.Effect == reproduce.Helps && (!advised || outlastsSessions(r)) {
 			row.Effect = answer.Undecided.Label()
 		}
+		if f.Effect == reproduce.Helps && assumesBusy(r, f) && mayBeOneStall(r) {
+			row.Effect = string(reproduce.Depends)
+		}
 		if f.ID == string(answer.RaisePoll) && f.Effect == reproduce.Harmful && hasDetail(r, faultdetail.AfterRestart) {
 			row.Effect = canHarm
 		}
@@ -98,6 +101,11 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		all = append(all, row)
 	}
 	return all
+}
+
+// mayBeOneStall reports whether the logs have a single gap between polls. Long batches would usually recur.
+func mayBeOneStall(r *reproduce.Reproduction) bool {
+	return slowComesFirst(r) && r.Causes[0].Count == 1 && firstDetail(r) == incident.NoDetail
 }
 
 // obstacle says what can rule a fix out in the group's library, or returns "".

@@ -96,7 +96,8 @@ func (d *diagnoser) noteAssumptions(in *finding.Incident, faults []incident.Faul
 		// A broker sees only the part of a stall that follows the poll timeout.
 		lengthLogged := f.For > 0 && (!needsInterval || f.Library != logs.NoLibrary || f.For >= kafka.DefaultPollInterval)
 		if lacksSession(f) && f.For == 0 {
-			in.Session = session
+			// A round value comes from an expiry that measured the timeout.
+			in.Session, in.SessionIsBound = session, session < d.client.session && session%(5*time.Second) != 0
 			in.SessionFromWait = in.SessionFromWait || session > d.client.session && f.Detail == incident.DetailStays
 		} else if needsTimeout && !lengthLogged && f.Timeout == 0 {
 			in.DefaultTimeouts = true

@@ -119,6 +119,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		sum.Unfinished, sum.DelaysTasks = sum.Unfinished || in.Unfinished, sum.DelaysTasks || in.DelaysTasks
 		sum.DefaultTimeouts, sum.MaybeBusy = sum.DefaultTimeouts || in.DefaultTimeouts, sum.MaybeBusy || in.MaybeBusy
 		sum.Session, sum.SessionFromWait = cmp.Or(sum.Session, in.Session), sum.SessionFromWait || in.SessionFromWait
+		sum.SessionIsBound = sum.SessionIsBound || in.SessionIsBound
 		sum.AllStopped, sum.KeptPolling = sum.AllStopped || in.AllStopped, sum.KeptPolling || in.KeptPolling
 		sum.OthersConsumed = sum.OthersConsumed || in.OthersConsumed
 		sum.Restarts = append(sum.Restarts, in.Restarts...)

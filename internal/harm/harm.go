@@ -301,6 +301,7 @@ func (l *ledger) charge(o *Occurrence, groupTime time.Duration) *Fault {
 const (
 	rebalanceWeight = 100 * time.Millisecond // only breaks ties
 	evictionWeight  = Noticeable
+	crashLoopWeight = evictionWeight // a longer session timeout cannot cure an eviction until the loop has ended
 	failureWeight   = time.Minute
 )
 
@@ -362,6 +363,9 @@ func (o *Occurrence) root() *Occurrence { return cmp.Or(o.backlogOf, o) }
 func (l *ledger) ranked() []*Fault {
 	for _, f := range l.faults {
 		stable.Sort(f.Occurrences, func(a, b *Occurrence) int { return cmp.Compare(b.score, a.score) })
+		if len(f.Removals) > 0 && f.IsCrashLoop() {
+			l.charge(f.Worst(), crashLoopWeight)
+		}
 		if i := slices.Index(f.Occurrences, l.blips); i > 0 { // their sum is not one more pause, nor the first
 			f.Occurrences = slices.Delete(f.Occurrences, i, i+1)
 		}

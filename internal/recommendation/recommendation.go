@@ -190,6 +190,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		if crashes && mayShortenSession(a) && !noneTakesOver {
 			f.Summary = measurePauses
 		}
+		if a.Cause.Problem() == string(answer.CrashLoop) {
+			f.Summary = "stop the crash loop; " + f.Summary
+		}
 	case a.Problem != "":
 		f.Title, f.Summary = fixCause, a.Problem+", and no timeout changes that"
 	case t.Margin != nil && t.Margin.Evicts && a.AboveLimit > 0 && outranksEvictions(a):

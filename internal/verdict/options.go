@@ -38,7 +38,13 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 		return o.Effect == answer.Helps && !needless && !outdone
 	})
 	if a.Next = a.Try; a.Try < 0 {
-		a.Next = nextWithoutCure(advice, lead)
+		prolonged := prolongedByLongerSession(advice, a.Findings[1:])
+		a.Next = nextWithoutCure(advice, lead, prolonged != nil)
+		for i := range lead.Fixes {
+			if fix := &lead.Fixes[i]; fix.ID == answer.RaiseSession && prolonged != nil {
+				fix.Change += ", but fix the " + prolonged.Name() + " first"
+			}
+		}
 	} else {
 		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.
 		lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
@@ -56,7 +62,7 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 }
 
 // nextWithoutCure returns the option to examine if none helps with the verdict's fault at no cost, or -1.
-func nextWithoutCure(advice *runner.GroupAdvice, lead *answer.Finding) int {
+func nextWithoutCure(advice *runner.GroupAdvice, lead *answer.Finding, prolongsExits bool) int {
 	now := &advice.Current
 	tradeOff := best(advice, lead, func(o runner.Option) bool {
 		spares := o.HealthyEvictions < now.HealthyEvictions || o.Failures < now.Failures
@@ -70,11 +76,29 @@ func nextWithoutCure(advice *runner.GroupAdvice, lead *answer.Finding) int {
 	cure := slices.IndexFunc(advice.Options, func(o runner.Option) bool {
 		return o.Effect == answer.Helps && !o.Removal && savesAThird(&o, now.Downtime)
 	})
-	delaysFailover := advice.Options[tradeOff].ID == answer.RaiseSession && !lead.Advises(answer.RaiseSession)
-	if cure >= 0 || delaysFailover {
+	delaysFailover := advice.Options[tradeOff].ID == answer.RaiseSession && (!lead.Advises(answer.RaiseSession) || prolongsExits)
+	// The evictions that it avoids belong to another fault, and the verdict's own gets worse.
+	worsensCause := lead.Blame.Stale && lead.Blame.HealthyEvictions == 0 && advice.Options[tradeOff].Failures >= now.Failures
+	if cure >= 0 || delaysFailover || worsensCause {
 		return cure
 	}
 	return tradeOff
+}
+
+// prolongedByLongerSession returns a fault that keeps leaving stale members, if a longer session timeout more than doubles the
+// downtime. Otherwise it returns nil. Single crashes do not count, because every group has some.
+func prolongedByLongerSession(advice *runner.GroupAdvice, others []answer.Finding) *answer.Blame {
+	doubles := func(o runner.Option) bool {
+		return o.ID == answer.RaiseSession && o.Downtime > 2*advice.Current.Downtime
+	}
+	i := slices.IndexFunc(others, func(f answer.Finding) bool {
+		b := f.Blame
+		return b != nil && b.Stale && !b.Guessed && (b.Fault.Planned() || b.Rolling || f.Problem() == string(answer.CrashLoop))
+	})
+	if i < 0 || !slices.ContainsFunc(advice.Options, doubles) {
+		return nil
+	}
+	return others[i].Blame
 }
 
 // savesAThird reports whether an option gains enough to be shown, even if it acts on another fault than the verdict's.

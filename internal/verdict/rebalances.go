@@ -362,7 +362,7 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 func (g *group) lostTo(fault *harm.Fault) string {
 	share := textfmt.PartitionMinutes(fault.Downtime)
 	if share != textfmt.PartitionMinutes(g.Downtime) {
-		return g.name + " lost " + share + " partition-minutes to one cause"
+		return g.name + " lost " + share + " partition-minutes to the " + fault.Blame().Name()
 	}
 	return g.name + " lost " + share + " partition-minutes"
 }

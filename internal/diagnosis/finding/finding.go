@@ -54,6 +54,7 @@ type Incident struct {
 	Downtime         time.Duration // partition-time, estimated; 0 if unknown
 	Partitions       float64       // of a member, on average; 0 if the logs show none, and Downtime is then in consumer-time
 	Session          time.Duration // the session timeout that Downtime assumes; 0 if it needs none, or a consumer listed it
+	SessionIsBound   bool          // the log rules the default out, and Session is the longest that it allows
 	SessionFromWait  bool          // only the length of a deployment's rebalance put Session above the default
 	DefaultTimeouts  bool          // Downtime rests on other timeouts that the logs do not show
 	AllStopped       bool          // Downtime assumes that a long rebalance or a lost coordinator stopped every member

@@ -242,6 +242,9 @@ func impact(in *finding.Incident) []string {
 		if in.Session > 0 {
 			assumed = append(assumed, "a "+metrics.Duration(in.Session)+" session timeout")
 		}
+		if in.SessionIsBound {
+			assumed[0] += " (an upper bound)"
+		}
 		if in.DefaultTimeouts {
 			assumed = append(assumed, "default timeouts")
 		}

@@ -230,7 +230,7 @@ func (p *page) under(c answer.Candidate) string {
 func (p *page) advice(i int) {
 	f := &p.r.Fixes[i]
 	label, lines, notes := "Try "+p.letter(i), f.Config, f.Notes
-	if f.Effect != reproduce.Helps || i != p.a.Try {
+	if f.Effect != reproduce.Helps || i != p.a.Try || p.a.Rows[i].Effect == string(reproduce.Depends) {
 		label = "Option " + p.letter(i)
 	}
 	noteSaysWhatToRemove := answer.FixID(f.ID) == answer.Dynamic &&

@@ -35,7 +35,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	var useless, minor, removals []string
 	room, notable := d.options, ""
 	if g.Next >= 0 {
-		room--
+		room = max(0, room-1)
 	}
 	for i, option := range a.Options {
 		leads := g.Next < 0 && len(o.Table.Rows) == 0 // the first row has to say why it is not advised

@@ -39,6 +39,7 @@ var (
 		{fixes: 1, options: 3, also: true},
 		{fixes: 1, options: 2},
 		{fixes: 1, options: 1},
+		{fixes: 1}, // the fix for another fault matters more than an option that is not advised
 		{fixes: 1, options: 1, onlyCause: true},
 	}
 )
