@@ -317,6 +317,9 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if most := v.Broker.MaxSessionTimeout; !p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
 	}
+	if remedy.OutgrowsRebalance(&scenario.Fleet{Plan: *p}, d) {
+		instead += ". Raise " + rebalanceTimeout + " with it, or a rebalance still removes the member"
+	}
 	if instead += remedy.JoinCost(p, d); crashes || hangs || stays || blocks || abandonsIDs {
 		return cure{instead: instead}
 	}

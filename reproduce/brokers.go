@@ -2,6 +2,7 @@ package reproduce
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"simulate/incident"
@@ -29,13 +30,21 @@ func (d *draft) placeBrokers() {
 // A scenario has one such time, so it takes the shortest.
 func (s *story) loadTime() (shortest time.Duration) {
 	for _, f := range s.faults {
-		if f.Detail == faultdetail.SlowLoad {
+		if f.Detail == faultdetail.SlowLoad || f.Detail == faultdetail.LongMove {
 			shortest = min(cmp.Or(shortest, f.For), f.For)
 		} else if f.Symptom == incident.SymptomCoordinator {
 			return 0
 		}
 	}
 	return shortest
+}
+
+// loadOrigin says where loadTime comes from.
+func (s *story) loadOrigin() string {
+	if slices.ContainsFunc(s.faults, func(f incident.Fault) bool { return f.Detail == faultdetail.LongMove }) {
+		return "assumed: no broker had the group for that long"
+	}
+	return "observed: the broker logged that time"
 }
 
 // quiet reports whether the group did nothing between two events.
@@ -52,7 +61,11 @@ func (s *story) quiet(from, to int) bool {
 // placeMove brings a group to the coordinator that loaded it: another broker, or the only one once more.
 func (d *draft) placeMove(loaded int) {
 	a := act{fault: incident.FaultCoordinator, aims: -1, ends: loaded, keys: []pair{{"broker", quoted("coordinator(" + d.group() + ")")}}, do: scenario.BrokerRestart}
-	if calm := d.story.lastChange(loaded) + shortJoin; len(d.story.brokers) > 1 { // it was coordinated until then
+	calm := d.story.lastChange(loaded) + shortJoin // it was coordinated until then
+	if load := d.story.loadTime(); load > 0 {
+		calm = min(calm, d.story.at(loaded)-load-untilElected) // the log can begin with the end of the load
+	}
+	if len(d.story.brokers) > 1 {
 		d.placeTakeover(a, loaded, calm)
 	} else {
 		d.placeReturn(a, loaded, calm)

@@ -163,6 +163,7 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 		a = d.newcomer(f, at)
 		d.duplicates(&a, p)
 	case kind == incident.FaultCoordinator && fault.Symptom == incident.SymptomCoordinator:
+		a.at -= d.story.loadTime()
 		d.brokers, a.do, a.who, a.keys = 3, scenario.MoveCoordinator, "", []pair{{"group", quoted(d.group())}}
 	case kind == incident.FaultCoordinator:
 		a.do, a.who, a.keys = scenario.BrokerRestart, "", []pair{{"broker", "1"}, killed}

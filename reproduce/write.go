@@ -121,7 +121,7 @@ func (d *draft) text() []byte {
 		writeSettings(&b, d.broker)
 	}
 	if load := d.story.loadTime(); load > 0 {
-		line("\n[brokers]\ncount = %d\nload  = %s  # observed: the broker logged that time", max(1, d.brokers), span(load))
+		line("\n[brokers]\ncount = %d\nload  = %s  # %s", max(1, d.brokers), span(load), d.story.loadOrigin())
 	} else if d.brokers > 1 {
 		line("\n[brokers]\ncount = %d", d.brokers)
 	}

@@ -47,7 +47,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	case worth && s.waitsForMetadata():
 		return false, "Not for this cause: it saves " + amount + unit + ", but a lower metadata.max.age.ms also finds new partitions sooner."
 	case worth && s.blames(answer.OffsetsWrites) && s.cause.Besides == "":
-		return false, "Not for this cause: it saves " + amount + unit + ", but only while the brokers' writes are slow or fail."
+		return false, "Not for this cause: it saves " + amount + unit + ", but only until the brokers are repaired."
 	case worth:
 		if objection := s.goalObjection(ctx, consumer); objection != "" {
 			return false, "Not for your goal: it saves " + amount + unit + ", but " + objection + "."

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -64,4 +65,39 @@ func TestAnalyzeSaysWhenTheSessionTimeoutIsOnlyABound(t *testing.T) {
 	wantAll(t, screenOf(t, "analyze", "server.log"), "session timeout (an upper bound)")
 	saveLog(t, twelveMinutes, fleetOf("java", 4, "0s", false), kill)
 	wantNone(t, screenOf(t, "analyze", "server.log"), "upper bound")
+}
+
+func TestALostStaticMemberComesBeforeAStall(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12 }]",
+		fleetOf("java", 4, "0s", true)+"\nconfig.session.timeout.ms = 240000\nconfig.partition.assignment.strategy = [\"cooperative-sticky\"]",
+		eventAt("3m", "restart", `who = ["app-1", "app-2"]`, "graceful = false", `down = "9m"`)+
+			eventAt("18m", "stall", `who = "app-3"`, `for = "7m"`))
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "session.timeout.ms=45s", "It also evicts the stalled consumer")
+	wantNone(t, screen, "HARMFUL")
+	screen = flatOutput("tune", "app.toml", "--budget", "400")
+	wantAll(t, screen, "FIX THE CAUSE")
+	wantNone(t, screen, "--apply")
+}
+
+func TestAFullScreenKeepsTheSecondIncident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("franz-go", 9, "10s", false) + "\npod = {}\nconfig.group.protocol = \"consumer\""
+	saveLog(t, "duration = \"35m\"\ntopic = [{ name = \"t\", partitions = 18 }]", fleet,
+		oomLoop(1, 4)+eventAt("22m", "drop", `who = ["app-3", "app-4", "app-5", "app-6", "app-7", "app-8"]`, `for = "3m"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "check what they share", "Other incidents")
+}
+
+func TestLintRaisesASeparateRebalanceTimeoutWithTheSession(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for client, separate := range map[string]bool{"kafkajs": true, "sarama": true, "java": false, "librdkafka": false} {
+		saveApp(t, twelveMinutes, fleetOf(client, 4, "0s", false), eventAt("5m", "pause", `who = "app-2"`, `for = "50s"`))
+		byLint := strings.Contains(flatOutput("lint", "app.toml"), "Raise rebalance.timeout.ms with it")
+		byRun := strings.Contains(flatOutput("run", "app.toml"), ") session, rebalance timeout")
+		if byLint != separate || byRun != separate {
+			t.Errorf("%s: lint raises the rebalance timeout: %t, run: %t, want %t", client, byLint, byRun, separate)
+		}
+	}
 }

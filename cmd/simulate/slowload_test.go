@@ -21,10 +21,22 @@ func withLoadTime(partition string, load time.Duration) func(string) string {
 	return func(log string) string { return groupLoaded.ReplaceAllString(log, "${0}"+line) }
 }
 
-func saveFailover(t *testing.T, fleet string, brokers int, graceful bool, load time.Duration) {
+func saveFailover(t *testing.T, minute int, fleet string, brokers int, graceful bool, load time.Duration) {
 	t.Helper()
-	head := fmt.Sprintf("duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 12 }]\nbrokers = { count = %d, load = %q }", brokers, load)
-	saveLog(t, head, fleet, eventAt("3m", "broker-restart", `broker = "coordinator(app)"`, fmt.Sprint("graceful = ", graceful), `down = "10s"`))
+	head := fmt.Sprintf("duration = \"%dm\"\ntopic = [{ name = \"t\", partitions = 12 }]\nbrokers = { count = %d, load = %q }",
+		minute+9, brokers, load)
+	saveLog(t, head, fleet,
+		eventAt(fmt.Sprint(minute, "m"), "broker-restart", `broker = "coordinator(app)"`, fmt.Sprint("graceful = ", graceful), `down = "10s"`))
+}
+
+func wantReproducedOutage(t *testing.T, least time.Duration) {
+	t.Helper()
+	_, states, _ := strings.Cut(flatOutput("run", "incident.toml", "--no-verify"), " States ")
+	_, outage, _ := strings.Cut(states, "no coordinator ")
+	outage, _, _ = strings.Cut(outage, ",")
+	if d, err := time.ParseDuration(outage); err != nil || d < least {
+		t.Errorf("the reproduced group has no coordinator for %q, want at least %v", outage, least)
+	}
 }
 
 func TestCommandsAgreeOnASlowLoad(t *testing.T) {
@@ -40,19 +52,22 @@ func TestCommandsAgreeOnASlowLoad(t *testing.T) {
 		if r.IntN(2) == 0 {
 			load += time.Duration(1+r.IntN(3)) * time.Minute
 		}
-		t.Run(fmt.Sprint(seed, client, brokers, graceful, load), func(t *testing.T) {
-			saveFailover(t, fleet, brokers, graceful, load)
+		minute := []int{3, 20}[r.IntN(2)] // after a quiet period, the move is an incident of its own
+		t.Run(fmt.Sprint(seed, client, minute, brokers, graceful, load), func(t *testing.T) {
+			saveFailover(t, minute, fleet, brokers, graceful, load)
+			if graceful && brokers > 1 { // the unload shows when the outage began
+				wantAll(t, flatOutput("analyze", "server.log"), "compacted")
+				wantAll(t, reproduceOutput(t, "server.log"), "No broker in these logs had the group for", "compacted")
+				wantReproducedOutage(t, load-time.Second)
+			}
 			editLog(t, withLoadTime("$2", load))
 			took, fix := "took "+rounded.Duration(load)+" to load", "__consumer_offsets compacted"
 			wantAll(t, flatOutput("analyze", "server.log"), took, fix)
-			wantAll(t, reproduceOutput(t, "server.log"), "slow load of __consumer_offsets", fix)
+			screen := reproduceOutput(t, "server.log")
+			wantAll(t, screen, "slow load of __consumer_offsets", fix)
+			wantNone(t, screen, "NOT REPRODUCED")
 			wantAll(t, flatOutput("run", "app.toml", "--no-verify"), fix)
-			_, states, _ := strings.Cut(flatOutput("run", "incident.toml", "--no-verify"), " States ")
-			_, outage, _ := strings.Cut(states, "no coordinator ")
-			outage, _, _ = strings.Cut(outage, ",")
-			if d, err := time.ParseDuration(outage); err != nil || d < load {
-				t.Errorf("the reproduced group has no coordinator for %q, want at least %v", outage, load)
-			}
+			wantReproducedOutage(t, load)
 		})
 	}
 }
@@ -60,7 +75,7 @@ func TestCommandsAgreeOnASlowLoad(t *testing.T) {
 func TestOtherLoadsAreNoFault(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for partition, load := range map[string]time.Duration{"$2": 3 * time.Second, "49": time.Minute} {
-		saveFailover(t, fleetOf("java", 3, "0s", false), 3, false, 3*time.Second)
+		saveFailover(t, 3, fleetOf("java", 3, "0s", false), 3, false, 3*time.Second)
 		without := flatOutput("analyze", "server.log")
 		editLog(t, withLoadTime(partition, load))
 		if with := flatOutput("analyze", "server.log"); with != without {
@@ -68,4 +83,14 @@ func TestOtherLoadsAreNoFault(t *testing.T) {
 		}
 	}
 	wantAll(t, reproduceOutput(t, "server.log"), "The real outage may have been longer")
+}
+
+func TestTheNewCoordinatorsLogShowsASlowLoad(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveFailover(t, 3, fleetOf("java", 3, "0s", false), 3, true, time.Minute)
+	editLog(t, func(log string) string { return withLoadTime("$2", time.Minute)(groupLoaded.FindString(log)) })
+	wantAll(t, screenOf(t, "analyze", "server.log"), "COORDINATOR LOST: app had no coordinator for at least 1m00s", "compacted")
+
+	editLog(t, strings.NewReplacer("with 3 members", "with 0 members").Replace)
+	wantNone(t, flatOutput("analyze", "server.log"), "COORDINATOR LOST")
 }

@@ -87,6 +87,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		return ""
 	}
 	text := answer.Clause(clientOf(r), id)
+	if id == answer.CheckBrokers && hasDetail(r, faultdetail.LongMove) {
+		text += ". If there are none, " + answer.Clause(clientOf(r), answer.CompactOffsets)
+	}
 	if id == answer.RemoveStall && mayBeCallback(r) {
 		text = "find what blocks the poll loop or a revoke callback, and put a timeout on it"
 	} else if id == answer.ShortenBatches && (hasDetail(r, faultdetail.Hung) || setting(r, "for", "assumed") != "") {

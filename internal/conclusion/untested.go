@@ -15,7 +15,8 @@ func untested(r *reproduce.Reproduction) string {
 	const hidesRevocations = "This log cannot show a slow revocation: check the group's lag. Otherwise, "
 	const giveSettings = "Give your client and timeouts with --from, --client or --set."
 	noSetting := "No consumer setting helps. Instead, "
-	if r.Verdict != reproduce.Reproduced {
+	longOutage := firstDetail(r) == faultdetail.SlowLoad || firstDetail(r) == faultdetail.LongMove
+	if r.Verdict != reproduce.Reproduced && !longOutage {
 		noSetting = "No setting was tested, because the run differs from the log. First "
 	}
 	only := func(k incident.FaultKind) bool {
@@ -60,6 +61,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "The runs test only a less likely cause, because those of the others differ from the log. " + giveSettings
 	case rejectsOnGuesses(r):
 		return "No setting is rated, because the run differs from the log. " + giveSettings
+	case longOutage && r.BestFix(0) < 0: // a table of downtime would omit the failed commits
+		return noSetting + repair(r, incident.FaultCoordinator) + "."
 	case len(r.Fixes) > 0:
 		return ""
 	case only(incident.FaultDeployment) && hasDetail(r, faultdetail.Loop):

@@ -18,6 +18,10 @@ import (
 
 func (d *diagnoser) coordinatorLost() findings {
 	c, f := d.cause(incident.CoordinatorMoved), d.fault(incident.SymptomCoordinator)
+	unused := c == nil && (d.State == incident.Empty || d.Members == 0) // a broker also loads groups without members
+	if slow := d.slowestLoad(); slow != nil && !unused {
+		return d.loadedSlowly(slow)
+	}
 	if c == nil || c.Possible || d.moved != nil {
 		return nil
 	}
@@ -27,13 +31,7 @@ func (d *diagnoser) coordinatorLost() findings {
 		return c.CoordinatorLost >= loopCount && d.evictions.last != logs.NoTime && c.CoordinatorLostAt > d.evictions.last.Add(betweenChanges)
 	})
 	e := d.fromCause(c, false)
-	switch slow := d.slowestLoad(); {
-	case slow != nil:
-		e = d.fromFault(slow, false)
-		if e.Fixes = d.client.fixes(answer.CompactOffsets); d.lacksUnload(slow) {
-			e.Cause, e.Fixes = e.Cause+" "+mayHaveCrashed, d.client.fixes(answer.CompactOffsets, answer.GentleBrokers)
-		}
-		return foundAt(slow.At, finding.CoordinatorLost, "had no coordinator for at least "+rounded.Duration(slow.For), e)
+	switch {
 	case onlyLostConnections && d.eviction() != nil && !keptLosing, f == nil && !brokersMoved && d.worst(inLongBatches) != nil:
 		return nil
 	case onlyLostConnections:
@@ -50,12 +48,22 @@ func (d *diagnoser) coordinatorLost() findings {
 		}
 	case f != nil && d.unharmedByMoves():
 		e.Cause += " " + d.describeGap(f)
-		e.Fixes = d.client.fixes(answer.CheckBrokers)
+		if e.Fixes = d.client.fixes(answer.CheckBrokers); slices.ContainsFunc(d.Faults, isLongMove) {
+			e.Fixes = d.client.fixes(answer.CheckBrokers, answer.CompactOffsets)
+		}
 		kept := found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
 		kept[0].Unharmed = d.TimeIn[incident.Elsewhere] <= incident.LateJoin
 		return kept
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
+}
+
+func (d *diagnoser) loadedSlowly(load *incident.Fault) findings {
+	e := d.fromFault(load, false)
+	if e.Fixes = d.client.fixes(answer.CompactOffsets); d.lacksUnload(load) {
+		e.Cause, e.Fixes = e.Cause+" "+mayHaveCrashed, d.client.fixes(answer.CompactOffsets, answer.GentleBrokers)
+	}
+	return foundAt(load.At, finding.CoordinatorLost, "had no coordinator for at least "+rounded.Duration(load.For), e)
 }
 
 // brieflyAway returns longestAway, and whether each consumer found its coordinator again soon and kept its membership.
@@ -96,8 +104,7 @@ func (d *diagnoser) describeGap(load *incident.Fault) string {
 	}
 	switch {
 	case longest > incident.LateJoin:
-		return "No broker in these logs had the group for " + rounded.Duration(longest) + ". Unless a broker's log is missing, " +
-			"its brokers were down or __consumer_offsets loaded slowly."
+		return faultdetail.Gap(rounded.Duration(longest))
 	case d.lacksUnload(load):
 		return mayHaveCrashed + " The log does not show how long that took."
 	}
@@ -130,6 +137,8 @@ func (d *diagnoser) unharmedByMoves() bool {
 func (d *diagnoser) loads() []incident.Fault {
 	return d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
 }
+
+func isLongMove(f incident.Fault) bool { return f.Detail == faultdetail.LongMove }
 
 // slowestLoad returns the load of the group that took longest, or nil if none was slow.
 func (d *diagnoser) slowestLoad() *incident.Fault {

@@ -105,6 +105,9 @@ const Unsynced = FullStop - 1
 // SlowLoad marks a coordinator move in which the offsets partition took long to load. Fault.For is that time.
 const SlowLoad = Unsynced - 1
 
+// LongMove marks a long time between the unload by one broker and the load by another. Fault.For is that time.
+const LongMove = SlowLoad - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota
@@ -114,6 +117,12 @@ const (
 
 // RuleOutCommits ends the evidence of a fault that slow writes to __consumer_offsets can explain too.
 const RuleOutCommits = " First rule out slow offset commits (commit-latency-max): no client change helps with those."
+
+// Gap describes a long time between the unload of a group and its next load.
+func Gap(length string) string {
+	return "No broker in these logs had the group for " + length + ". Unless a broker's log is missing, " +
+		"its brokers were down or __consumer_offsets loaded slowly."
+}
 
 // Entries of incident.Group.Missing that a diagnosis treats apart.
 const (

@@ -237,7 +237,7 @@ func (z *sizer) session(d time.Duration) Proposal {
 		p := Proposal{Title: SessionKey + "=" + Span(d), size: d}
 		moves := func(f *scenario.Fleet) bool { return z.follows(f, f.Plan.Config.SessionTimeout, z.Session.Value, d) }
 		for _, f := range Fleets(z.Subject.Scenario, z.Subject.Group.Name) {
-			if outgrowsRebalance(f, d) {
+			if OutgrowsRebalance(f, d) {
 				p.Title = "session, rebalance timeout " + Span(d)
 			} else if outgrowsPoll(f, d) && !f.Plan.Config.ConsumerProtocol {
 				p.Title = "session, poll timeout " + Span(d)
@@ -298,7 +298,7 @@ func Companions(f *scenario.Fleet, session time.Duration) []scenario.Change {
 	return slices.Concat(
 		changeIf(heartbeat != c.HeartbeatInterval, Path(f, HeartbeatKey), Span(heartbeat)),
 		changeIf(outgrowsPoll(f, session), Path(f, PollKey), Span(session)),
-		changeIf(outgrowsRebalance(f, session), Path(f, rebalanceKey), Span(session)),
+		changeIf(OutgrowsRebalance(f, session), Path(f, rebalanceKey), Span(session)),
 		changeIf(fits && request < c.RequestTimeout, Path(f, RequestKey), Span(request)))
 }
 
@@ -353,9 +353,9 @@ func outgrowsPoll(f *scenario.Fleet, session time.Duration) bool {
 	return Profile(f).Has(PollKey) && c.MaxPollInterval > 0 && session > max(c.MaxPollInterval, c.SessionTimeout)
 }
 
-// outgrowsRebalance reports whether a longer session timeout exceeds a separate rebalance timeout. Any rebalance would
+// OutgrowsRebalance reports whether a longer session timeout exceeds a separate rebalance timeout. Any rebalance would
 // then still remove a silent member at the old limit.
-func outgrowsRebalance(f *scenario.Fleet, session time.Duration) bool {
+func OutgrowsRebalance(f *scenario.Fleet, session time.Duration) bool {
 	c := &f.Plan.Config
 	separate := Profile(f).RebalanceTimeoutKey() == rebalanceKey && (c.RebalanceTimeout > 0 || !Profile(f).Has(PollKey))
 	return separate && session > max(f.Plan.RebalanceTimeout(), c.SessionTimeout)

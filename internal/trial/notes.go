@@ -79,6 +79,8 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		return []string{"The effect does not repeat with other seeds and timing."}
 	case r.Effect.Gains() && r.ID == answer.LowerPoll && !fewer(impact.HealthyEvictions):
 		return append(notes, "It evicts the stalled consumer, and any other that is as slow.")
+	case r.Effect == answer.TradeOff && r.ID == answer.LowerSession && fewer(impact.Overruns):
+		return []string{"It also evicts the stalled consumer, which frees its partitions."}
 	case r.Effect == answer.TradeOff && savesDowntime && impact.LagTrend(impact.Between(before, after), b.Group.Partitions) > 0:
 		return append(notes, "Less downtime, but over twice the peak lag.")
 	case r.Effect == answer.TradeOff && r.ID == answer.RaiseGrace && !fewer(impact.HealthyEvictions):

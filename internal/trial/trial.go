@@ -232,10 +232,15 @@ func keepsHeartbeats(id answer.FixID) bool {
 }
 
 // evictsByDesign reports whether a change saves downtime, and its only harm is an eviction that merely counts as a healthy
-// one: a shorter poll interval removes a stalled member, or a pod that was killed before is now removed while it closes.
+// one: a shorter timeout removes a stalled member, or a pod that was killed before is now removed while it closes.
 func (b *Bench) evictsByDesign(p *remedy.Proposal, before, after []impact.Impact) bool {
 	trend := func(m impact.Measure) int { return impact.Trend(before, after, m) }
 	endsHang := p.ID == answer.LowerPoll && slices.Equal(p.Faults, []answer.Fault{answer.Stall})
+	if p.ID == answer.LowerSession { // a static member that had its poll timeout anyway now expires before it polls again
+		added := func(m impact.Measure) float64 { return m.Mean(after) - m.Mean(before) }
+		stalls := slices.ContainsFunc(b.Scenario.Events, func(e scenario.Event) bool { return e.Do == scenario.Stall })
+		endsHang = stalls && trend(impact.Overruns) < 0 && added(impact.HealthyEvictions)+added(impact.Overruns) < 0.5
+	}
 	wasKilled := p.ID == answer.RaiseGrace && impact.Judge(impact.KilledAsHealthy(before), impact.KilledAsHealthy(after), b.Group.Partitions).Gains()
 	return (endsHang || wasKilled) && trend(impact.Downtime(b.Group.Partitions)) < 0 && max(trend(impact.Failures), trend(impact.Stalls)) <= 0
 }

@@ -45,7 +45,8 @@ func (t *analysisText) screen(groups []*incident.Group) {
 			return
 		}
 		dense := textfmt.Squeeze(t.Bytes(), screenLines)
-		if d == lastWithFix && bytes.Count(dense, []byte("\n")) <= screenLines { // a fix is worth more than the blank lines
+		// A fix, the cause's details and a second incident are worth more than the blank lines.
+		if d.cause <= lastWithFix.cause && bytes.Count(dense, []byte("\n")) <= screenLines {
 			t.Reset()
 			t.Write(dense)
 			return
