@@ -57,7 +57,7 @@ func TestACountOfEventsSaysWhatItCovers(t *testing.T) {
 		drop("10m")+drop("14m")+drop("150m"))
 
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
-	wantAll(t, screen, "The scenario covers the log from", "this part has 2 such events")
+	wantAll(t, screen, "The scenario covers the log from", "this period has 2 such events")
 }
 
 func TestABatchOfAWholeBacklogIsCalledUnlimited(t *testing.T) {

@@ -130,7 +130,8 @@ func TestTuneDoesNotDenyAShorterSessionForACrashLoopThatItCannotSize(t *testing.
 	saveApp(t, twelveMinutes, fleetOf("librdkafka", 6, "3s", false)+"\npod = {}",
 		eventAt("2m", "crash-loop", `who = "app-3"`, `up = "50s"`, `until = "10m"`, `cause = "out-of-memory"`))
 
-	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE: a shorter session timeout may help too, but measure your pauses first")
+	wantAll(t, screenOf(t, "tune", "app.toml"),
+		"FIX THE CAUSE: stop the crash loop; a shorter session timeout may help too, but measure your pauses first")
 }
 
 func TestTuneCallsALongSessionForADropCostlyAndNotImpossible(t *testing.T) {

@@ -56,7 +56,7 @@ func TestBothCommandsGiveTheRangeOfReturns(t *testing.T) {
 			pauses += eventAt(fmt.Sprintf("%dm", 4+4*i), "pause", `who = "app-2"`, fmt.Sprintf(`for = "%ds"`, seconds))
 		}
 		saveLog(t, halfAnHour, fleetOf("librdkafka", 4, "2s", false), pauses)
-		spread := regexp.MustCompile(`Returns took \S+ to \S+`)
+		spread := regexp.MustCompile(`Members took \S+ to \S+`)
 		analyzed := spread.FindString(flatOutput("analyze", "server.log"))
 		reproduced := spread.FindString(flatOutput("reproduce", "server.log", "-o", "incident.toml"))
 		if analyzed != reproduced || (analyzed != "") != wantRange {

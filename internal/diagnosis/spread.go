@@ -50,7 +50,7 @@ func RangeOfReturns(same []incident.Fault, quoted *incident.Fault) string {
 	if !unexplainedAbsence(quoted) || len(away) < 2 || slices.Max(away) < 2*slices.Min(away)+NoticeableWait {
 		return ""
 	}
-	return "Returns took " + rounded.Duration(slices.Min(away)) + " to " + rounded.Duration(slices.Max(away)) + "."
+	return "Members took " + rounded.Duration(slices.Min(away)) + " to " + rounded.Duration(slices.Max(away)) + " to return."
 }
 
 // separateSeries names another client that was evicted repeatedly, but only before or after the evictions of one. It returns ""

@@ -216,7 +216,7 @@ func (p *page) cause() {
 		if stated := strings.HasPrefix(c.Evidence, count+" ") || strings.Contains(text, " "+count+" times"); c.Count > 1 && !stated {
 			where := "the logs have"
 			if r.Selection.Partial {
-				where = "this part has"
+				where = "this period has"
 			}
 			text += " In all, " + where + " " + count + " such events."
 		}

@@ -47,7 +47,11 @@ var (
 // screen lays out the answer without the details of the run, and ends with the next command.
 func screen(r *runner.Report, a answer.Run, o textfmt.TextOptions) *textfmt.Page {
 	var p *textfmt.Page
+	hasOtherFix := slices.ContainsFunc(a.Groups, func(g answer.Group) bool { return g.OtherFix != "" })
 	for _, d := range screenDetails {
+		if d.options == 0 && !hasOtherFix {
+			continue
+		}
 		p = &textfmt.Page{Color: o.Color}
 		d.screen = true
 		writeSummaries(p, r, a, d)
