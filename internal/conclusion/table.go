@@ -103,9 +103,10 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 	return all
 }
 
-// mayBeOneStall reports whether the logs have a single gap between polls. Long batches would usually recur.
+// mayBeOneStall reports whether the logs have a single poll timeout. Batches of that length would usually cause more. A mere
+// wait is different, because long batches show only while the group rebalances.
 func mayBeOneStall(r *reproduce.Reproduction) bool {
-	return slowComesFirst(r) && r.Causes[0].Count == 1 && firstDetail(r) == incident.NoDetail
+	return slowComesFirst(r) && r.Causes[0].Count == 1 && firstDetail(r) == incident.NoDetail && r.Current[0].HealthyEvictions > 0
 }
 
 // obstacle says what can rule a fix out in the group's library, or returns "".
