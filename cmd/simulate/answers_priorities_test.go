@@ -101,3 +101,10 @@ func TestLintRaisesASeparateRebalanceTimeoutWithTheSession(t *testing.T) {
 		}
 	}
 }
+
+func TestACooperativeAssignorIsNoCureForAnUnexplainedWait(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("spring", 5, "0s", false),
+		eventAt("3m", "stall", `who = "app-2"`, `for = "4m"`)+eventAt("4m", "scale", `who = "app"`, "to = 6"))
+	wantAll(t, reproduceOutput(t, "server.log"), "First rule out slow offset commits", "does not shorten the wait", "rolling restart")
+}

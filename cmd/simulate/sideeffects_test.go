@@ -184,5 +184,5 @@ func TestTuneDoesNotRuleOutASessionThatItCouldNotTest(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveApp(t, halfAnHour, "count = 5\nclient = \"librdkafka\"\npod.kind = \"deployment\"",
 		eventAt("5m", "kill", `who = "app-3"`, `every = "4m"`, "times = 5", `cause = "out-of-memory"`))
-	wantAll(t, flatOutput("tune", "app.toml"), "FIX THE CAUSE: a shorter session timeout may help too")
+	wantAll(t, flatOutput("tune", "app.toml"), "FIX THE CAUSE: stop the crash loop; a shorter session timeout may help too")
 }

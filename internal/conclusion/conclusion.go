@@ -281,6 +281,9 @@ func reservations(r *reproduce.Reproduction, try int) string {
 			"Shorter batches do not help a blocked consumer.")
 	} else if firstDetail(r) == faultdetail.LateRejoin && try >= 0 {
 		all = append(all, "Take a thread dump: a slow revoke callback fits these logs too.")
+		if r.Fixes[try].ID == string(answer.Cooperative) {
+			all = append(all, "A cooperative assignor saves downtime, but does not shorten the wait.")
+		}
 	}
 	if try >= 0 && r.Fixes[try].ID == string(answer.CloseOnExit) && firstDetail(r) == incident.DetailStays {
 		all = append(all, "If the application closes its consumer already, time its revoke callback and its last batch against the "+
