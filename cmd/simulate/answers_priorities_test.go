@@ -33,6 +33,7 @@ func TestACrashLoopComesBeforeALongerSession(t *testing.T) {
 		saveApp(t, head, fleet, loop+pause(`every = "2m"`, "times = 5"))
 		screen = screenOf(t, "run", "app.toml")
 		wantAll(t, screen, "HEALTHY CONSUMER EVICTED", "For the crash, find what fills the memory")
+		wantAll(t, flatOutput("run", "app.toml", "--verbose"), "but fix the crash first")
 		wantNone(t, screen, longerSession)
 	}
 }

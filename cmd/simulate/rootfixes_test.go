@@ -260,6 +260,7 @@ func TestReproduceSuspectsAGivenBackOff(t *testing.T) {
 		if strings.Contains(screen, "Keep each back-off") != suspected || strings.Contains(screen, "Option A Shorter batches") == suspected {
 			t.Errorf("%s: %s", settings, screen)
 		}
+		wantNone(t, screen, "Try A")
 	}
 }
 

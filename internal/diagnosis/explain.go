@@ -37,11 +37,12 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	} else if burst := d.cause(incident.BrokerPause); burst != nil && d.inBurst(f) {
 		e.Cause += " " + burst.Text + "."
 	}
-	lostInMove := removal(f) && slices.Equal(f.Kinds, kinds{incident.FaultCoordinator})
-	if slow := d.slowestLoad(); lostInMove && slow != nil && f.At.Sub(slow.At).Abs() < betweenChanges {
-		e.Cause += " " + slow.Evidence
-	} else if lostInMove && d.lacksUnload(d.fault(incident.SymptomCoordinator)) {
-		e.Cause += " " + mayHaveCrashed
+	if removal(f) && slices.Equal(f.Kinds, kinds{incident.FaultCoordinator}) {
+		if slow := d.slowestLoad(); slow != nil && f.At.Sub(slow.At).Abs() < betweenChanges {
+			e.Cause += " " + slow.Evidence
+		} else if d.lacksUnload(d.fault(incident.SymptomCoordinator)) {
+			e.Cause += " " + mayHaveCrashed
+		}
 	}
 	d.noteVisitor(&e, f)
 	if d.expiredSinceMigration(f) {

@@ -121,8 +121,9 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	}
 	keepsDowntime := a.Daily.Chosen >= a.Daily.Current*3/4
 	keepsEvictions := t.Best.HealthyEvictions.Mean >= float64(a.Cause.Blame.HealthyEvictions)*3/4
-	forOtherFault := hasSeriousCause(a) && keepsEvictions && !a.Relaxed && !a.OnlyErrors && !a.OnlyOverruns ||
-		a.OnlyOverruns && a.Cause.Blame.Stale && a.Cause.Blame.During == "" // a process that exits has no poll timeout
+	// A process that exits has no poll timeout, so those belong to another fault.
+	endsOtherOverruns := a.OnlyOverruns && a.Cause.Blame.Stale && a.Cause.Blame.During == ""
+	forOtherFault := hasSeriousCause(a) && keepsEvictions && !a.Relaxed && !a.OnlyErrors && !a.OnlyOverruns || endsOtherOverruns
 	slowCallback := hasSeriousCause(a) && a.Cause.Blame.Fault == answer.SlowCallback // it stops partitions under any settings
 	sharesGroup := a.Cause.Advises(answer.SeparateGroups) && (a.Applies(answer.Static) || a.Applies(answer.Cooperative))
 	// A longer session only avoids the rebalance that another fault happened to start during the stall.
